@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.access.Claims;
 import io.millrace.base.Json;
 import io.millrace.base.RowPolicy;
-import io.millrace.planner.ProjectDefinitions;
+import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.postgres.syntax.PolicyStatement;
@@ -41,7 +41,7 @@ import java.util.stream.Collectors;
 /** The tables and policies of a SQL file, served from memory. The first column of a table is its key. */
 final class PolicyTables {
     final ServedTables served = new ServedTables(new NoTopics());
-    private final ProjectDefinitions definitions;
+    private final ReadDefinitions definitions;
 
     PolicyTables(String sql, String... tables) {
         Map<String, String> dialect = SqlDialect.POSTGRES.asVariables();

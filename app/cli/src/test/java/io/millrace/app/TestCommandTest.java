@@ -216,10 +216,10 @@ public class TestCommandTest {
                         "t.sql:4:37: error: 'flights' has no column 'dealy'",
                         "t.sql:5:50: error: 1.5 is not a valid INT",
                         "t.sql:6:36: error: This row has 1 value for the columns (origin, total)",
-                        "t.sql:7:50: error: Expected a value, but found ABS",
+                        "t.sql:7:50: error: 'ABS' is not expected here. Expected: a value",
                         "t.sql:8:33: error: 'flights' is append-only",
                         "t.sql:9:46: error: The clock cannot go back",
-                        "t.sql:10:39: error: Expected the end of the statement",
+                        "t.sql:10:39: error: 'EXPECT' is not expected here. Expected: the end of the statement",
                         "t.sql:13:1: error: An earlier test of this file has the same name",
                         "1 passed, 1 failed, 11 errors");
         assertThat(run.exitCode()).isEqualTo(2);

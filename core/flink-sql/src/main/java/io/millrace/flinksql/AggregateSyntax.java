@@ -2,8 +2,9 @@ package io.millrace.flinksql;
 
 import io.millrace.plan.spec.ExtraAggregate;
 import io.millrace.plan.spec.SortField;
+import io.millrace.planner.functions.HiddenFunctions;
+import io.millrace.planner.postgres.lexer.Brackets;
 import io.millrace.planner.postgres.lexer.Token;
-import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.StatementEdits;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.flink.table.api.TableEnvironment;
@@ -48,13 +48,13 @@ final class AggregateSyntax {
             "VALUE",
             "PLACING");
 
-    private final ExtraAggregateModule module;
+    private final HiddenFunctions module;
     private final SqlStatement statement;
     private final List<Token> tokens;
 
     private final StatementEdits edits;
 
-    private AggregateSyntax(SqlStatement statement, ExtraAggregateModule module) {
+    private AggregateSyntax(SqlStatement statement, HiddenFunctions module) {
         this.module = module;
         this.statement = statement;
         this.tokens = statement.tokens();
@@ -62,8 +62,7 @@ final class AggregateSyntax {
     }
 
     /** A function that the user has declared under one of these names takes precedence. */
-    public static SqlStatement rewrite(
-            TableEnvironment environment, ExtraAggregateModule module, SqlStatement statement) {
+    public static SqlStatement rewrite(TableEnvironment environment, HiddenFunctions module, SqlStatement statement) {
         AggregateSyntax syntax = new AggregateSyntax(statement, module);
         boolean isInQuery = false;
         for (int at = 0; at < syntax.tokens.size(); at++) {
@@ -75,18 +74,11 @@ final class AggregateSyntax {
             }
             isInQuery |= token.is("SELECT");
         }
-        if (!syntax.edits.hasInsertions()) {
-            return statement;
-        }
-        return syntax.edits
-                .result()
-                .withMembers(statement.members().stream()
-                        .map(member -> rewrite(environment, module, member))
-                        .toList());
+        return syntax.edits.result();
     }
 
     private boolean isCall(int at) {
-        if (tokens.get(at).kind() != Token.Kind.WORD || !isSymbol(at + 1, "(")) {
+        if (tokens.get(at).kind() != Token.Kind.WORD || !is(at + 1, "(")) {
             return false;
         }
         Token before = tokens.get(at - 1);
@@ -98,13 +90,13 @@ final class AggregateSyntax {
                         || ExtraAggregate.Kind.named(name(at)).isPresent())) {
             return false;
         }
-        int close = find(at + 2, token -> false);
-        return close < tokens.size() && !(isWord(close + 1, "AS") && isSymbol(close + 2, "("));
+        int close = Brackets.closing(tokens, at + 1);
+        return close < tokens.size() && !(is(close + 1, "AS") && is(close + 2, "("));
     }
 
     private void rewriteCall(int at) {
-        int first = isWord(at + 2, "DISTINCT") || isWord(at + 2, "ALL") ? at + 3 : at + 2;
-        int close = find(first, token -> false);
+        int first = is(at + 2, "DISTINCT") || is(at + 2, "ALL") ? at + 3 : at + 2;
+        int close = Brackets.find(tokens, first);
         switch (name(at)) {
             case "BOOL_AND", "EVERY", "BOOL_OR" -> {
                 edits.replace(at, name(at).equals("BOOL_OR") ? "MAX" : "MIN");
@@ -125,9 +117,9 @@ final class AggregateSyntax {
     }
 
     private void rewriteOrdered(int at, ExtraAggregate.Kind kind, int first, int close) {
-        boolean isWithinGroup = isWord(close + 1, "WITHIN") && isWord(close + 2, "GROUP") && isSymbol(close + 3, "(");
-        int order = isWithinGroup ? close + 4 : find(first, token -> token.is("ORDER"));
-        boolean isOrdered = isWord(order, "ORDER") && isWord(order + 1, "BY");
+        boolean isWithinGroup = is(close + 1, "WITHIN") && is(close + 2, "GROUP") && is(close + 3, "(");
+        int order = isWithinGroup ? close + 4 : Brackets.find(tokens, first, "ORDER");
+        boolean isOrdered = is(order, "ORDER") && is(order + 1, "BY");
         boolean collects = kind == ExtraAggregate.Kind.ARRAY_AGG || kind == ExtraAggregate.Kind.LISTAGG;
         boolean isPercentile =
                 kind == ExtraAggregate.Kind.PERCENTILE_CONT || kind == ExtraAggregate.Kind.PERCENTILE_DISC;
@@ -153,17 +145,17 @@ final class AggregateSyntax {
     /** Reads the sort keys from a token on, and leaves only their expressions. NULL is the smallest value by default, as elsewhere. */
     private List<SortField> sortKeys(int call, int firstArgument, int from) {
         List<SortField> keys = new ArrayList<>();
-        for (int start = from; start == from || isSymbol(start - 1, ","); ) {
-            int next = find(start, token -> token.is(","));
-            boolean placesNulls = isWord(next - 2, "NULLS") && (isWord(next - 1, "FIRST") || isWord(next - 1, "LAST"));
+        for (int start = from; start == from || is(start - 1, ","); ) {
+            int next = Brackets.find(tokens, start, ",");
+            boolean placesNulls = is(next - 2, "NULLS") && (is(next - 1, "FIRST") || is(next - 1, "LAST"));
             int end = placesNulls ? next - 2 : next;
-            boolean isDescending = isWord(end - 1, "DESC");
-            end -= isDescending || isWord(end - 1, "ASC") ? 1 : 0;
+            boolean isDescending = is(end - 1, "DESC");
+            end -= isDescending || is(end - 1, "ASC") ? 1 : 0;
             edits.blank(Math.min(end, next), next);
-            if (isWord(call + 2, "DISTINCT") && start < end) {
+            if (is(call + 2, "DISTINCT") && start < end) {
                 checkDistinctKey(firstArgument, start, end);
             }
-            keys.add(new SortField(keys.size(), !isDescending, placesNulls ? isWord(next - 1, "LAST") : isDescending));
+            keys.add(new SortField(keys.size(), !isDescending, placesNulls ? is(next - 1, "LAST") : isDescending));
             start = next + 1;
         }
         return keys;
@@ -171,7 +163,7 @@ final class AggregateSyntax {
 
     /** Equal values could otherwise have different places. */
     private void checkDistinctKey(int argument, int start, int end) {
-        int argumentEnd = find(argument, token -> token.is(",") || token.is("ORDER"));
+        int argumentEnd = Brackets.find(tokens, argument, ",", "ORDER");
         if (!text(argument, argumentEnd).equalsIgnoreCase(text(start, end))) {
             throw SqlError.in(
                     statement,
@@ -185,32 +177,16 @@ final class AggregateSyntax {
         return tokens.subList(from, to).stream().map(Token::text).collect(Collectors.joining(" "));
     }
 
-    /** The first wanted token outside of inner brackets, or else the closing bracket; the number of tokens if there is neither. */
-    private int find(int from, Predicate<Token> wanted) {
-        int depth = 0;
-        for (int at = from; at < tokens.size(); at++) {
-            Token token = tokens.get(at);
-            depth += token.is("(") || token.is("[") ? 1 : token.is(")") || token.is("]") ? -1 : 0;
-            if (depth < 0 || (depth == 0 && wanted.test(token))) {
-                return at;
-            }
-        }
-        return tokens.size();
-    }
-
     private void rename(int at, ExtraAggregate.Kind kind, List<SortField> order) {
-        edits.replace(at, SqlDialect.FLINK.quoted(module.declare(new ExtraAggregate(kind, order))));
+        ExtraAggregate function = new ExtraAggregate(kind, order);
+        edits.replace(at, module.declare(function.plannedName(), () -> new ExtraAggregateSignature(function)));
     }
 
     private String name(int at) {
         return tokens.get(at).text().toUpperCase(Locale.ROOT);
     }
 
-    private boolean isWord(int at, String word) {
+    private boolean is(int at, String word) {
         return at < tokens.size() && tokens.get(at).is(word);
-    }
-
-    private boolean isSymbol(int at, String symbol) {
-        return at < tokens.size() && tokens.get(at).is(symbol);
     }
 }

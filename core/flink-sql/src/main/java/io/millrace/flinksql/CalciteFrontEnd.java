@@ -10,12 +10,14 @@ import io.millrace.planner.PlanningEnvironment;
 import io.millrace.planner.PostgresView;
 import io.millrace.planner.TableAsQuery;
 import io.millrace.planner.errors.ErrorTranslation;
-import io.millrace.planner.functions.InlineFunctions;
+import io.millrace.planner.functions.HiddenFunctions;
 import io.millrace.planner.logical.FlinkEnvironment;
 import io.millrace.planner.logical.Rewrites;
 import io.millrace.planner.postgres.catalog.InlineFunction;
+import io.millrace.planner.postgres.lexer.Brackets;
 import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.Query;
+import io.millrace.planner.postgres.syntax.Tokens;
 import io.millrace.planner.result.SqlResult;
 import io.millrace.planner.tables.ColumnlessTable;
 import io.millrace.planner.tables.ServedCatalog;
@@ -27,12 +29,14 @@ import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlWarning;
+import io.millrace.planner.text.StatementHead;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.flink.table.api.SqlParserException;
 import org.apache.flink.table.api.Table;
@@ -54,8 +58,7 @@ public final class CalciteFrontEnd implements FlinkFrontEnd {
 
     private final PlanningEnvironment environment;
     private final FlinkEnvironment flink;
-    private final ExtraAggregateModule extraAggregates;
-    private final RecursionModule recursions;
+    private final HiddenFunctions hidden;
     private final InlineCalls calls;
 
     /** The service. */
@@ -69,9 +72,8 @@ public final class CalciteFrontEnd implements FlinkFrontEnd {
     private CalciteFrontEnd(PlanningEnvironment environment) {
         this.environment = environment;
         this.flink = environment.flink();
-        this.extraAggregates = new ExtraAggregateModule(flink);
-        this.recursions = new RecursionModule(flink);
-        this.calls = new InlineCalls(flink, environment.functions().inline());
+        this.hidden = environment.functions().hidden();
+        this.calls = new InlineCalls(flink, environment.functions());
     }
 
     /** It has the bodies of functions in place of their calls, and aggregates and recursion in Flink's own syntax. */
@@ -79,15 +81,14 @@ public final class CalciteFrontEnd implements FlinkFrontEnd {
     public SqlStatement prepare(SqlStatement statement) {
         SqlStatement expanded = PrevSyntax.rewrite(expand(statement));
         return RecursiveSyntax.rewrite(
-                recursions,
+                hidden,
                 this::typeOf,
-                AggregateSyntax.rewrite(
-                        flink, extraAggregates, environment.files().declare(expanded)));
+                AggregateSyntax.rewrite(flink, hidden, environment.files().declare(expanded)));
     }
 
     private SqlStatement expand(SqlStatement given) {
         SqlStatement statement = calls.expand(given);
-        environment.functions().declareKernels(statement);
+        hidden.declareKernels(statement.tokens());
         return statement;
     }
 
@@ -103,14 +104,14 @@ public final class CalciteFrontEnd implements FlinkFrontEnd {
 
     @Override
     public void checkSyntax(SqlStatement given) {
-        if (given.kind().givesRows() || InlineFunctions.isDefinition(given)) {
+        if (given.kind().givesRows() || given.isSqlFunction()) {
             return;
         }
         SqlStatement statement = ColumnlessTable.of(given).isPresent()
                 ? given
                 : environment.withFiles(
                         given.isMaterialized()
-                                ? new MaterializedSyntax(given).asCreateTable()
+                                ? MaterializedSyntax.of(given).asCreateTable()
                                 : MaterializedSyntax.asDropTable(given));
         try {
             flink.getParser().parse(statement.text());
@@ -154,7 +155,7 @@ public final class CalciteFrontEnd implements FlinkFrontEnd {
                 && StatementNames.subject(statement).isPresent()) {
             return List.of(template(statement));
         }
-        Operation operation = parse(textOfDefinition(statement));
+        Operation operation = environment.placed(statement, () -> parse(textOfDefinition(statement)));
         return List.of(
                 operation instanceof CreateTableOperation create
                                 && ServedCatalog.isServed(create)
@@ -182,29 +183,20 @@ public final class CalciteFrontEnd implements FlinkFrontEnd {
                 false);
     }
 
-    /** The columns whose definition ends with {@code NULL}, and not with {@code NOT NULL}. */
+    /** The columns whose definition has {@code NULL} after the type, and not {@code NOT NULL}. */
     private static List<String> declaredNull(SqlStatement statement) {
+        Tokens in = statement.afterName();
         List<String> columns = new ArrayList<>();
-        List<Token> tokens = statement.tokens();
-        String column = "";
-        int parentheses = 0;
-        int angles = 0;
-        for (int i = 1; i + 1 < tokens.size(); i++) {
-            Token token = tokens.get(i);
-            parentheses += token.is("(") ? 1 : token.is(")") ? -1 : 0;
-            if (parentheses != 1) {
-                continue;
-            }
-            Token before = tokens.get(i - 1);
-            boolean opensType = before.is("ROW") || before.is("MAP") || before.is("ARRAY") || before.is("MULTISET");
-            if (token.is("<") && opensType) {
-                angles++;
-            } else if (token.is(">") && angles > 0) {
-                angles--;
-            } else if (angles == 0 && (token.is("(") || token.is(","))) {
-                column = tokens.get(i + 1).value();
-            } else if (angles == 0 && token.is("NULL") && !before.is("NOT")) {
-                columns.add(column);
+        for (List<Token> column : Brackets.splitDeclarations(in.is("(") ? in.inBrackets() : List.of())) {
+            int afterType = IntStream.range(0, column.size())
+                    .filter(at -> column.get(at).is(">"))
+                    .max()
+                    .orElse(0);
+            int word = Brackets.find(column, afterType + 1, "NULL");
+            if (word < column.size()
+                    && column.get(word).is("NULL")
+                    && !column.get(word - 1).is("NOT")) {
+                columns.add(column.get(0).value());
             }
         }
         return columns;
@@ -216,14 +208,14 @@ public final class CalciteFrontEnd implements FlinkFrontEnd {
             return StatementText.of(flink, statement);
         }
         StringBuilder text = new StringBuilder(environment.secrets().define(statement));
-        if (!environment.hasTemporaryTables() && !statement.hasLeading("VIEW") && !statement.hasLeading("FUNCTION")) {
-            for (Token token : statement.leading("TEMPORARY")) {
-                int start = token.start() - statement.start();
-                text.replace(
-                        start,
-                        start + token.text().length(),
-                        " ".repeat(token.text().length()));
-            }
+        if (!environment.hasTemporaryTables()
+                && statement.head().has("TEMPORARY")
+                && List.of("TABLE", "MODEL").contains(statement.head().noun())) {
+            Token word = statement.tokens().get(statement.head().modifiers().indexOf("TEMPORARY") + 1);
+            text.replace(
+                    word.start() - statement.start(),
+                    word.end() - statement.start(),
+                    " ".repeat(word.text().length()));
         }
         return text.toString();
     }
@@ -235,14 +227,11 @@ public final class CalciteFrontEnd implements FlinkFrontEnd {
 
     /** @param order the clause that was taken out of the statement; null if none was */
     private TableAsQuery.Insert createTable(SqlStatement given, @Nullable ViewOrder order) {
-        MaterializedSyntax syntax = given.isMaterialized() ? new MaterializedSyntax(given) : null;
+        MaterializedSyntax syntax = given.isMaterialized() ? MaterializedSyntax.of(given) : null;
         SqlStatement statement = syntax == null ? given : syntax.asCreateTable();
-        if (!(parse(statement) instanceof CreateTableASOperation both)) {
-            throw SqlError.in(
-                    statement,
-                    statement.tokens().get(0),
-                    "A stream cannot replace a table",
-                    "Write CREATE TABLE ... AS, without OR REPLACE.");
+        // Flink counts lines and columns in the edited text.
+        if (!(environment.placed(statement, () -> parse(statement)) instanceof CreateTableASOperation both)) {
+            throw statement.error("A stream cannot replace a table", "Write CREATE TABLE ... AS, without OR REPLACE.");
         }
         CreateTableOperation create = both.getCreateTableOperation();
         Table query = flink.createTable(both.getChild());
@@ -258,7 +247,7 @@ public final class CalciteFrontEnd implements FlinkFrontEnd {
                 create,
                 query,
                 names,
-                syntax != null && syntax.replaces(),
+                given.isMaterialized() && given.head().has("OR"),
                 order == null ? "" : order.option(selected, names));
     }
 
@@ -341,17 +330,21 @@ public final class CalciteFrontEnd implements FlinkFrontEnd {
     @Override
     public SqlResult show(SqlStatement statement) {
         ServedCatalog served = environment.served();
-        Optional<PostgresView> view = statement
-                .pathAfter("VIEW")
-                .filter(path -> statement.hasLeading("CREATE") && path.names().size() <= 3)
-                .flatMap(path -> served.table(TableDeclarations.identifier(flink, SqlDialect.FLINK, path.names())))
+        Tokens in = statement.read();
+        Optional<PostgresView> view = Optional.of(
+                        in.accept("SHOW", "CREATE", "VIEW")
+                                ? map(StatementHead.name(in), Token::value)
+                                : List.<String>of())
+                .filter(path -> !path.isEmpty() && path.size() <= 3)
+                .flatMap(path -> served.table(TableDeclarations.identifier(flink, SqlDialect.FLINK, path)))
                 .flatMap(PostgresView::of);
         if (view.isPresent()) {
             return new SqlResult.Text(view.get().definition());
         }
-        TableResult result = statement.kind() == StatementKind.SHOW && !statement.hasLeading("COLUMNS")
-                ? served.withAllColumns(() -> flink.executeSql(statement.text()))
-                : flink.executeSql(statement.text());
+        TableResult result =
+                statement.kind() == StatementKind.SHOW && !statement.read().is("SHOW", "COLUMNS")
+                        ? served.withAllColumns(() -> flink.executeSql(statement.text()))
+                        : flink.executeSql(statement.text());
         List<String> columns = result.getResolvedSchema().getColumnNames();
         List<List<String>> rows = new ArrayList<>();
         // These rows are in memory already: there is nothing to close.

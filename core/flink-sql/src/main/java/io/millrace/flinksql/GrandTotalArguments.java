@@ -1,7 +1,9 @@
 package io.millrace.flinksql;
 
+import io.millrace.planner.postgres.lexer.Brackets;
 import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.StatementEdits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -38,48 +40,29 @@ final class GrandTotalArguments {
                 }
             }
         }
-        SqlStatement result = statement;
-        for (int call : calls.descendingSet()) {
-            List<Token> now = result.tokens();
-            int first = now.get(call + 2).is("DISTINCT") || now.get(call + 2).is("ALL") ? call + 3 : call + 2;
-            int last = closing(now, call + 1) - 1;
-            if (first <= last && last + 1 < now.size() && !now.get(first).is("*")) {
-                result = result.withInserted(now.get(last).end(), " END")
-                        .withInserted(now.get(first).start(), " CASE WHEN TRUE THEN ");
+        StatementEdits edits = new StatementEdits(statement);
+        for (int call : calls) {
+            int first = tokens.get(call + 2).isAny("DISTINCT", "ALL") ? call + 3 : call + 2;
+            int close = Brackets.closing(tokens, call + 1);
+            if (first < close && close < tokens.size() && !tokens.get(first).is("*")) {
+                edits.insertBefore(first, " CASE WHEN TRUE THEN ").insertAfter(close - 1, " END");
             }
         }
-        return result;
+        return edits.result();
     }
 
     /** The indexes of the tokens of one SELECT, without its subqueries. */
     private static List<Integer> tokensOfQuery(List<Token> tokens, int select) {
         List<Integer> own = new ArrayList<>();
-        int depth = 0;
-        int at = select + 1;
-        while (at + 1 < tokens.size() && depth >= 0 && !tokens.get(at).is("SELECT")) {
-            Token next = tokens.get(at + 1);
-            if (tokens.get(at).is("(") && (next.is("SELECT") || next.is("WITH"))) {
-                at = closing(tokens, at);
+        int end = Math.min(Brackets.find(tokens, select + 1, "SELECT"), tokens.size() - 1);
+        for (int at = select + 1; at < end; at++) {
+            if (tokens.get(at).is("(") && tokens.get(at + 1).isAny("SELECT", "WITH")) {
+                at = Brackets.closing(tokens, at);
             } else {
-                depth += nesting(tokens.get(at));
                 own.add(at);
             }
-            at++;
         }
         return own;
-    }
-
-    /** The index of the matching parenthesis; the number of tokens if there is none. */
-    private static int closing(List<Token> tokens, int opening) {
-        int at = opening;
-        for (int depth = 1; depth > 0 && ++at < tokens.size(); ) {
-            depth += nesting(tokens.get(at));
-        }
-        return at;
-    }
-
-    private static int nesting(Token token) {
-        return token.is("(") ? 1 : token.is(")") ? -1 : 0;
     }
 
     private static boolean beginsGroupingSets(List<Token> tokens, int at) {

@@ -1,23 +1,17 @@
 package io.millrace.flinksql;
 
-import static io.millrace.planner.functions.InlineFunctions.close;
-import static io.millrace.planner.functions.InlineFunctions.open;
-import static io.millrace.planner.functions.InlineFunctions.split;
-import static io.millrace.planner.functions.InlineFunctions.text;
-
-import io.millrace.planner.functions.InlineFunctions;
+import io.millrace.planner.SqlFunctions;
 import io.millrace.planner.postgres.catalog.InlineFunction;
+import io.millrace.planner.postgres.lexer.Brackets;
 import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.StatementEdits;
 import io.millrace.planner.text.StatementKind;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.flink.table.api.internal.TableEnvironmentInternal;
 import org.apache.flink.table.types.logical.LogicalType;
 
@@ -28,9 +22,9 @@ final class InlineCalls {
             List.of("INTO", "TABLE", "VIEW", "EXISTS", "FUNCTION", "WITH", "RECURSIVE");
 
     private final TableEnvironmentInternal flink;
-    private final InlineFunctions functions;
+    private final SqlFunctions functions;
 
-    InlineCalls(TableEnvironmentInternal flink, InlineFunctions functions) {
+    InlineCalls(TableEnvironmentInternal flink, SqlFunctions functions) {
         this.flink = flink;
         this.functions = functions;
     }
@@ -39,13 +33,10 @@ final class InlineCalls {
     InlineFunction read(SqlStatement given) {
         SqlStatement statement = expand(given);
         List<Token> tokens = statement.tokens();
-        int open = open(statement);
-        int close = close(tokens, open);
-        int keyword = IntStream.range(close, tokens.size())
-                .filter(at -> tokens.get(at).is("RETURN"))
-                .findFirst()
-                .orElse(tokens.size());
-        List<List<Token>> parameters = split(tokens.subList(open + 1, close), true);
+        int open = statement.head().length();
+        int close = Brackets.closing(tokens, open);
+        int keyword = Brackets.find(tokens, close + 1, "RETURN");
+        List<List<Token>> parameters = Brackets.splitDeclarations(tokens.subList(open + 1, close));
         if (keyword + 1 >= tokens.size()
                 || keyword < close + 3
                 || !tokens.get(close + 1).is("RETURNS")
@@ -84,9 +75,9 @@ final class InlineCalls {
 
     private LogicalType type(SqlStatement statement, List<Token> tokens) {
         try {
-            return flink.getCatalogManager().getDataTypeFactory().createLogicalType(text(statement, tokens));
+            return flink.getCatalogManager().getDataTypeFactory().createLogicalType(statement.text(tokens));
         } catch (RuntimeException e) {
-            throw SqlError.in(statement, tokens.get(0), "'" + text(statement, tokens) + "' is not a type", null);
+            throw SqlError.in(statement, tokens.get(0), "'" + statement.text(tokens) + "' is not a type", null);
         }
     }
 
@@ -123,7 +114,7 @@ final class InlineCalls {
     /** The statement with the expression of each function in place of its call. */
     SqlStatement expand(SqlStatement given) {
         SqlStatement statement = given;
-        for (int at = given.tokens().size() - 2; at > 0 && !functions.isEmpty(); at--) {
+        for (int at = given.tokens().size() - 2; at > 0; at--) {
             List<Token> tokens = statement.tokens();
             Token before = tokens.get(at - 1);
             boolean isCall = tokens.get(at).isLabel()
@@ -134,20 +125,17 @@ final class InlineCalls {
                     && (!before.is("AS") || given.kind() == StatementKind.CREATE_TABLE);
             InlineFunction function =
                     isCall ? functions.called(tokens.get(at).value()).orElse(null) : null;
-            if (function != null && close(tokens, at + 1) < tokens.size()) {
+            if (function != null && Brackets.closing(tokens, at + 1) < tokens.size()) {
                 statement = expand(statement, at, function);
             }
         }
-        return statement.equals(given)
-                ? given
-                : statement.withMembers(
-                        given.members().stream().map(this::expand).toList());
+        return statement;
     }
 
     private static SqlStatement expand(SqlStatement statement, int name, InlineFunction function) {
         List<Token> tokens = statement.tokens();
-        List<Token> inside = tokens.subList(name + 2, close(tokens, name + 1));
-        List<List<Token>> arguments = split(inside, false);
+        List<Token> inside = tokens.subList(name + 2, Brackets.closing(tokens, name + 1));
+        List<List<Token>> arguments = Brackets.split(inside);
         int count = function.parameters().size();
         if (arguments.size() != count || arguments.contains(List.<Token>of())) {
             throw SqlError.in(
@@ -158,12 +146,13 @@ final class InlineCalls {
         }
         String expression = function.expand(IntStream.range(0, count)
                 .mapToObj(i -> cast(
-                        text(statement, arguments.get(i)), function.parameters().get(i)))
+                        statement.text(arguments.get(i)), function.parameters().get(i)))
                 .toList());
-        Map<Token, String> blanks = new HashMap<>();
-        Stream.concat(Stream.of(tokens.get(name)), inside.stream())
-                .forEach(token -> blanks.put(token, token.text().replaceAll("[^\n]", " ")));
-        return statement.with(blanks).withInserted(tokens.get(name + 1).end(), expression);
+        return new StatementEdits(statement)
+                .blank(name, name + 1)
+                .blank(name + 2, name + 2 + inside.size())
+                .insertAfter(name + 1, expression)
+                .result();
     }
 
     private static String cast(String expression, LogicalType type) {

@@ -2,6 +2,7 @@ package io.millrace.flinksql;
 
 import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.StatementEdits;
 import io.millrace.planner.text.StatementKind;
 import java.util.List;
 import java.util.stream.Stream;
@@ -15,7 +16,7 @@ final class OffsetsWithoutLimit {
 
     static SqlStatement limited(SqlStatement statement) {
         List<Token> tokens = statement.tokens();
-        SqlStatement result = statement;
+        StatementEdits edits = new StatementEdits(statement);
         for (int at = tokens.size() - 2; at >= 2; at--) {
             if (tokens.get(at).is("OFFSET")
                     && tokens.get(at + 1).text().matches("0*[1-9]\\d*")
@@ -24,11 +25,11 @@ final class OffsetsWithoutLimit {
                         ? at + 3
                         : at + 2;
                 if (end == tokens.size() ? statement.kind() == StatementKind.CREATE_VIEW : endsTable(tokens, end)) {
-                    result = result.withInserted(tokens.get(end - 1).end(), LIMIT);
+                    edits.insertAfter(end - 1, LIMIT);
                 }
             }
         }
-        return result;
+        return edits.result();
     }
 
     /** Whether a token closes the first derived table of a FROM clause, or the query of a WITH clause or a view. */

@@ -1,7 +1,7 @@
 package io.millrace.flinksql;
 
+import io.millrace.planner.postgres.lexer.Brackets;
 import io.millrace.planner.postgres.lexer.Token;
-import io.millrace.planner.text.CommonTable;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.StatementEdits;
 import java.util.List;
@@ -23,38 +23,24 @@ final class PrevSyntax {
                 syntax.rewriteClause(at + 2);
             }
         }
-        if (!syntax.edits.hasInsertions()) {
-            return statement;
-        }
-        return syntax.edits
-                .result()
-                .withMembers(
-                        statement.members().stream().map(PrevSyntax::rewrite).toList());
+        return syntax.edits.result();
     }
 
     private void rewriteClause(int from) {
-        int end = CommonTable.closing(tokens, from);
+        int end = Brackets.find(tokens, from);
 
         boolean isInDefine = false;
         for (int at = from; at < end && end < tokens.size(); at++) {
 
             isInDefine |= tokens.get(at).is("DEFINE");
             if (isCall(at, "PREV")) {
-                int argumentEnd = endOfArgument(at + 2);
+                int argumentEnd = Brackets.find(tokens, at + 2, ",");
                 if (isInDefine && !hasNavigation(at + 2, argumentEnd)) {
                     edits.insertBefore(at + 2, "LAST(");
                     edits.insertBefore(argumentEnd, ")");
                 }
             }
         }
-    }
-
-    private int endOfArgument(int from) {
-        int at = from;
-        while (!tokens.get(at).is(",") && !tokens.get(at).is(")")) {
-            at = 1 + (tokens.get(at).is("(") ? CommonTable.closing(tokens, at + 1) : at);
-        }
-        return at;
     }
 
     private boolean hasNavigation(int from, int to) {

@@ -1,6 +1,7 @@
 package io.millrace.flinksql;
 
 import io.millrace.flinksql.QueryBlocks.Block;
+import io.millrace.flinksql.QueryBlocks.Range;
 import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlLexer;
@@ -38,18 +39,11 @@ final class QualifyClauses {
     private final List<Token> tokens;
     private final QueryBlocks blocks;
 
-    /** Token offsets; {@code to} is exclusive. */
-    private record Range(int from, int to) {}
-
     private record Item(Range expression, String name) {}
 
     private QualifyClauses(String text) {
         this.text = text;
-        try {
-            this.tokens = SqlLexer.tokens(text);
-        } catch (SqlLexer.UnclosedException e) {
-            throw new IllegalStateException("Flink wrote a query with an unclosed quote or comment", e);
-        }
+        this.tokens = SqlLexer.tokens(text);
         this.blocks = new QueryBlocks(tokens);
     }
 
@@ -163,7 +157,7 @@ final class QualifyClauses {
 
     private List<Item> items(Block block) {
         List<Item> items = new ArrayList<>();
-        for (Range item : split(firstItem(block), block.from("FROM"))) {
+        for (Range item : blocks.split(firstItem(block), block.from("FROM"))) {
             boolean hasAlias =
                     item.to() - item.from() > 2 && tokens.get(item.to() - 2).is("AS");
             String name = hasAlias || isColumn(item) ? tokens.get(item.to() - 1).value() : "EXPR$" + items.size();
@@ -184,7 +178,7 @@ final class QualifyClauses {
             end++;
         }
         List<Range> keys = new ArrayList<>();
-        for (Range key : split(block.end() + 2, end)) {
+        for (Range key : blocks.split(block.end() + 2, end)) {
             int to = key.to();
             while (DIRECTIONS.contains(word(to - 1))) {
                 to--;
@@ -192,26 +186,6 @@ final class QualifyClauses {
             keys.add(new Range(key.from(), to));
         }
         return keys;
-    }
-
-    /** Splits at the commas that are outside of brackets. */
-    private List<Range> split(int from, int to) {
-        List<Range> parts = new ArrayList<>();
-        int start = from;
-        int depth = 0;
-        for (int i = from; i < to; i++) {
-            Token token = tokens.get(i);
-            if (token.is("(") || token.is("[")) {
-                depth++;
-            } else if (token.is(")") || token.is("]")) {
-                depth--;
-            } else if (depth == 0 && token.is(",")) {
-                parts.add(new Range(start, i));
-                start = i + 1;
-            }
-        }
-        parts.add(new Range(start, to));
-        return parts;
     }
 
     private boolean isColumn(Range range) {

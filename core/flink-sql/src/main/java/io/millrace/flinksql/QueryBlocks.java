@@ -1,5 +1,6 @@
 package io.millrace.flinksql;
 
+import io.millrace.planner.postgres.lexer.Brackets;
 import io.millrace.planner.postgres.lexer.Token;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,6 +40,13 @@ final class QueryBlocks {
                 }
             }
             return end;
+        }
+    }
+
+    /** Token offsets; {@code to} is exclusive. */
+    record Range(int from, int to) {
+        int length() {
+            return to - from;
         }
     }
 
@@ -122,13 +130,14 @@ final class QueryBlocks {
         return depths[token];
     }
 
-    /** The first token behind the bracket that closes the one at a token. */
-    int behindBrackets(int open) {
-        int close = open + 1;
-        while (close < depths.length && depths[close] > depths[open]) {
-            close++;
+    /** Splits at the commas that are outside of brackets. */
+    List<Range> split(int from, int to) {
+        List<Range> parts = new ArrayList<>();
+        for (List<Token> part : Brackets.split(tokens.subList(from, to))) {
+            int start = parts.isEmpty() ? from : parts.get(parts.size() - 1).to() + 1;
+            parts.add(new Range(start, start + part.size()));
         }
-        return close + 1;
+        return parts;
     }
 
     /** Whether a token names a table of this query; in its {@code ORDER BY}, which is outside of it. */

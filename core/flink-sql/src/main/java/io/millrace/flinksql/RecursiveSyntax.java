@@ -1,6 +1,8 @@
 package io.millrace.flinksql;
 
 import io.millrace.plan.spec.RecursionFunction;
+import io.millrace.planner.functions.HiddenFunctions;
+import io.millrace.planner.postgres.lexer.Brackets;
 import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.result.MaintainedTables;
 import io.millrace.planner.text.CommonTable;
@@ -9,12 +11,16 @@ import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.StatementEdits;
 import io.millrace.planner.text.StatementNames;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.flink.table.api.DataTypes;
+import org.apache.flink.table.functions.FunctionDefinition;
 import org.apache.flink.table.types.logical.ArrayType;
 import org.apache.flink.table.types.logical.DecimalType;
 import org.apache.flink.table.types.logical.LogicalType;
@@ -44,7 +50,7 @@ final class RecursiveSyntax {
     /** Types only widen, and none has that many wider ones in practice. */
     private static final int MAX_WIDENINGS = 8;
 
-    private final RecursionModule module;
+    private final HiddenFunctions module;
     private final Function<SqlStatement, RowType> typeOf;
     private final SqlStatement statement;
     private final List<Token> tokens;
@@ -61,7 +67,7 @@ final class RecursiveSyntax {
     private int next;
 
     private RecursiveSyntax(
-            RecursionModule module,
+            HiddenFunctions module,
             Function<SqlStatement, RowType> typeOf,
             SqlStatement statement,
             List<CommonTable> all,
@@ -82,7 +88,7 @@ final class RecursiveSyntax {
 
     /** @param typeOf validates a query, and reports its errors */
     public static SqlStatement rewrite(
-            RecursionModule module, Function<SqlStatement, RowType> typeOf, SqlStatement statement) {
+            HiddenFunctions module, Function<SqlStatement, RowType> typeOf, SqlStatement statement) {
         if (statement.tokens().stream().noneMatch(token -> token.is("RECURSIVE"))) {
             return statement;
         } else if (!statement.members().isEmpty()) {
@@ -148,8 +154,16 @@ final class RecursiveSyntax {
                 + ")) ";
     }
 
-    private String declare(RecursionFunction.Role role, RowType type) {
-        return module.declare(role, name.value(), type);
+    /** Returns the identifier to call the function by. The same table with the same columns always gets the same one. */
+    private String declare(RecursionFunction.Role role, RowType columns) {
+        UUID id = UUID.nameUUIDFromBytes(
+                (name.value() + " " + columns.asSerializableString()).getBytes(StandardCharsets.UTF_8));
+        RecursionFunction part = new RecursionFunction(role, Long.toHexString(id.getLeastSignificantBits()));
+        FunctionDefinition definition = switch (role) {
+            case ALL, DISTINCT -> new RecursionSignatures.BothTerms(part);
+            case ROWS, WORKING -> new RecursionSignatures.Rows(part, DataTypes.of(columns));
+        };
+        return module.declare(part.plannedName(), () -> definition);
     }
 
     private static String quoted(RowType type) {
@@ -164,7 +178,7 @@ final class RecursiveSyntax {
         int from = start;
         for (int at = start;
                 at <= table.close();
-                at = tokens.get(at).is("(") ? CommonTable.closing(tokens, at + 1) + 1 : at + 1) {
+                at = tokens.get(at).is("(") ? Brackets.closing(tokens, at) + 1 : at + 1) {
             Token token = tokens.get(at);
             if (Stream.of("ORDER", "LIMIT", "OFFSET", "FETCH").anyMatch(token::is)) {
                 throw SqlError.in(

@@ -2,15 +2,15 @@ package io.millrace.flinksql;
 
 import io.millrace.planner.logical.Rewrites;
 import io.millrace.planner.postgres.lexer.Token;
-import io.millrace.planner.text.SourceText;
 import io.millrace.planner.text.SqlError;
-import io.millrace.planner.text.SqlLexer;
 import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.StatementEdits;
 import io.millrace.planner.text.StatementKind;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.apache.flink.table.api.internal.TableEnvironmentInternal;
 import org.apache.flink.table.operations.ddl.CreateViewOperation;
 
@@ -73,20 +73,13 @@ final class StatementText {
     private static Optional<SqlStatement> withComparableDates(
             TableEnvironmentInternal environment, SqlStatement statement) {
         List<Token> tokens = statement.tokens();
-        StringBuilder text = new StringBuilder(statement.text());
-        for (int i = tokens.size() - 1; i > 0; i--) {
-            Token token = tokens.get(i);
-            if (token.is("CURRENT_DATE") && isCompared(tokens, i)) {
-                int start = token.start() - statement.start();
-                text.replace(start, start + token.text().length(), "CAST(CURRENT_DATE AS TIMESTAMP(3))");
-            }
-        }
-        if (text.length() == statement.text().length() || isValid(environment, statement)) {
-            return Optional.empty();
-        }
-        SourceText source = new SourceText(statement.file(), text.toString(), List.of());
-        return Optional.of(new SqlStatement(statement.kind(), source, SqlLexer.tokens(source.text(), 0), List.of()))
-                .filter(rewritten -> isValid(environment, rewritten));
+        StatementEdits edits = new StatementEdits(statement);
+        IntStream.range(1, tokens.size())
+                .filter(at -> tokens.get(at).is("CURRENT_DATE") && isCompared(tokens, at))
+                .forEach(at -> edits.replace(at, "CAST(CURRENT_DATE AS TIMESTAMP(3))"));
+        return Optional.of(edits.result())
+                .filter(edited ->
+                        !edited.equals(statement) && !isValid(environment, statement) && isValid(environment, edited));
     }
 
     /** Whether a token begins one side of a comparison; {@code - INTERVAL '1' DAY} may follow it. */

@@ -1,6 +1,8 @@
 package io.millrace.flinksql;
 
 import io.millrace.flinksql.QueryBlocks.Block;
+import io.millrace.flinksql.QueryBlocks.Range;
+import io.millrace.planner.postgres.lexer.Brackets;
 import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlLexer;
 import java.util.ArrayList;
@@ -85,7 +87,7 @@ final class SubqueriesOfGroups {
     private final List<Token> tokens;
     private final QueryBlocks blocks;
 
-    private SubqueriesOfGroups(String text) throws SqlLexer.UnclosedException {
+    private SubqueriesOfGroups(String text) {
         this.text = text;
         this.tokens = SqlLexer.tokens(text);
         this.blocks = new QueryBlocks(tokens);
@@ -104,23 +106,19 @@ final class SubqueriesOfGroups {
     }
 
     private static @Nullable String next(String query) {
-        try {
-            SubqueriesOfGroups subqueries = new SubqueriesOfGroups(query);
-            for (Block block : subqueries.blocks.list()) {
-                if (subqueries.hasSubqueryInKey(block)) {
-                    return subqueries.withKeysSelected(block);
-                } else if (subqueries.isAsked(block)) {
-                    return subqueries.new Rewriting(block).text();
-                }
+        SubqueriesOfGroups subqueries = new SubqueriesOfGroups(query);
+        for (Block block : subqueries.blocks.list()) {
+            if (subqueries.hasSubqueryInKey(block)) {
+                return subqueries.withKeysSelected(block);
+            } else if (subqueries.isAsked(block)) {
+                return subqueries.new Rewriting(block).text();
             }
-            return null;
-        } catch (SqlLexer.UnclosedException e) {
-            throw new IllegalStateException("Flink wrote a query that does not end", e);
         }
+        return null;
     }
 
-    private List<int[]> keys(Block block) {
-        return listed(block.from("GROUP") + 2, block.from("HAVING", "WINDOW", "QUALIFY"));
+    private List<Range> keys(Block block) {
+        return blocks.split(block.from("GROUP") + 2, block.from("HAVING", "WINDOW", "QUALIFY"));
     }
 
     private boolean hasSubqueryInKey(Block block) {
@@ -132,13 +130,13 @@ final class SubqueriesOfGroups {
     /** The query over a table of its rows, which has the keys with subqueries and the columns in use. */
     private String withKeysSelected(Block block) {
         String table = "`" + ROWS + block.select() + "`";
-        List<int[]> keys = new ArrayList<>();
+        List<Range> keys = new ArrayList<>();
         keys(block).forEach(key -> addKeysWithQuery(key, keys));
         Map<String, String> columns = new LinkedHashMap<>();
         Mapping mapping = (token, to) -> {
-            for (int[] key : keys) {
-                if (token + key[1] - key[0] <= to && isSameText(token, key)) {
-                    return token + key[1] - key[0];
+            for (Range key : keys) {
+                if (token + key.length() <= to && isSameText(token, key)) {
+                    return token + key.length();
                 }
             }
             return blocks.refersTo(block, token) || blocks.ordersBy(block, token) ? token + 3 : 0;
@@ -150,18 +148,18 @@ final class SubqueriesOfGroups {
     }
 
     /** Looks into grouping sets. */
-    private void addKeysWithQuery(int[] key, List<int[]> keys) {
-        if (!hasQuery(key[0], key[1])) {
+    private void addKeysWithQuery(Range key, List<Range> keys) {
+        if (!hasQuery(key.from(), key.to())) {
             return;
         }
-        Token first = tokens.get(key[0]);
-        int open = key[0] + (first.is("GROUPING") ? 2 : first.is("ROLLUP") || first.is("CUBE") ? 1 : 0);
+        Token first = tokens.get(key.from());
+        int open = key.from() + (first.is("GROUPING") ? 2 : first.is("ROLLUP") || first.is("CUBE") ? 1 : 0);
         boolean isList = tokens.get(open).is("(")
-                && blocks.behindBrackets(open) == key[1]
+                && Brackets.closing(tokens, open) + 1 == key.to()
                 && !tokens.get(open + 1).is("SELECT")
                 && !tokens.get(open + 1).is("WITH");
         if (isList) {
-            listed(open + 1, key[1] - 1).forEach(inner -> addKeysWithQuery(inner, keys));
+            blocks.split(open + 1, key.to() - 1).forEach(inner -> addKeysWithQuery(inner, keys));
         } else {
             keys.add(key);
         }
@@ -211,11 +209,11 @@ final class SubqueriesOfGroups {
     }
 
     private int endOfCall(int name) {
-        int end = blocks.behindBrackets(name + 1);
+        int end = Brackets.closing(tokens, name + 1) + 1;
         while (end < tokens.size() && SUFFIXES.contains(upper(tokens.get(end)))) {
             boolean hasBrackets = end + 1 < tokens.size() && tokens.get(end + 1).is("(");
             boolean hasName = tokens.get(end).is("OVER") && !hasBrackets;
-            end = hasBrackets ? blocks.behindBrackets(end + 1) : end + (hasName ? 2 : 1);
+            end = hasBrackets ? Brackets.closing(tokens, end + 1) + 1 : end + (hasName ? 2 : 1);
         }
         return end;
     }
@@ -241,23 +239,11 @@ final class SubqueriesOfGroups {
                 : text.substring(tokens.get(from).start(), tokens.get(to - 1).end());
     }
 
-    private List<int[]> listed(int from, int to) {
-        List<int[]> items = new ArrayList<>();
-        int start = from;
-        for (int i = from; i <= to; i++) {
-            if (i == to || (tokens.get(i).is(",") && blocks.depth(i) == blocks.depth(from))) {
-                items.add(new int[] {start, i});
-                start = i + 1;
-            }
-        }
-        return items;
-    }
-
-    private boolean isSameText(int token, int[] key) {
-        return IntStream.range(0, key[1] - key[0])
+    private boolean isSameText(int token, Range key) {
+        return IntStream.range(0, key.length())
                 .allMatch(i -> tokens.get(token + i)
                         .text()
-                        .equals(tokens.get(key[0] + i).text()));
+                        .equals(tokens.get(key.from() + i).text()));
     }
 
     /** From {@code SELECT} to before {@code FROM}, with other expressions under the same names. */
@@ -267,9 +253,9 @@ final class SubqueriesOfGroups {
             first++;
         }
         List<String> items = new ArrayList<>();
-        for (int[] item : listed(first, block.from("FROM"))) {
-            int from = item[0];
-            int to = item[1];
+        for (Range item : blocks.split(first, block.from("FROM"))) {
+            int from = item.from();
+            int to = item.to();
             boolean isNamed = to - from > 2 && tokens.get(to - 2).is("AS");
             boolean isColumn = tokens.get(from).kind() == Token.Kind.QUOTED_IDENTIFIER && endOfPath(from) == to;
             String name = isNamed || isColumn ? tokens.get(to - 1).text() : "`EXPR$" + items.size() + "`";
@@ -309,7 +295,7 @@ final class SubqueriesOfGroups {
     private int endOfType(int token) {
         boolean isType = tokens.get(token).is("AS") && tokens.get(token + 1).kind() == Token.Kind.WORD;
         boolean hasSize = isType && tokens.get(token + 2).is("(");
-        return hasSize ? blocks.behindBrackets(token + 2) : token + 1;
+        return hasSize ? Brackets.closing(tokens, token + 2) + 1 : token + 1;
     }
 
     private static String named(Map<String, String> columns) {
@@ -327,7 +313,7 @@ final class SubqueriesOfGroups {
     private final class Rewriting {
         private final Block block;
         private final String table;
-        private final List<int[]> keys;
+        private final List<Range> keys;
         /** What the table has, with the names of its columns. */
         private final Map<String, String> columns = new LinkedHashMap<>();
 
@@ -358,8 +344,8 @@ final class SubqueriesOfGroups {
 
         /** The end of what the query has to compute; 0 if nothing of that begins here. */
         private int endOfColumn(int token, int to) {
-            for (int[] key : keys) {
-                int end = token + key[1] - key[0];
+            for (Range key : keys) {
+                int end = token + key.length();
                 if (end <= to && isKey(token, key)) {
                     return end;
                 }
@@ -375,9 +361,9 @@ final class SubqueriesOfGroups {
             return end > token + 1 && tokens.get(token).isLabel() ? end : 0;
         }
 
-        private boolean isKey(int token, int[] key) {
+        private boolean isKey(int token, Range key) {
             return isSameText(token, key)
-                    && IntStream.range(token, token + key[1] - key[0]).anyMatch(i -> blocks.refersTo(block, i));
+                    && IntStream.range(token, token + key.length()).anyMatch(i -> blocks.refersTo(block, i));
         }
     }
 }

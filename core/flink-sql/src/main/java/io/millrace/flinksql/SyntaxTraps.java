@@ -1,5 +1,6 @@
 package io.millrace.flinksql;
 
+import io.millrace.planner.postgres.lexer.Brackets;
 import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlWarning;
@@ -40,15 +41,10 @@ final class SyntaxTraps {
 
     /** Its first token, if that is a string. */
     private static Optional<Token> secondArgument(List<Token> tokens, int open) {
-        int depth = 1;
-        for (int at = open + 1; depth > 0 && at + 1 < tokens.size(); at++) {
-            Token token = tokens.get(at);
-            depth += token.is("(") ? 1 : token.is(")") ? -1 : 0;
-            if (depth == 1 && token.is(",")) {
-                return Optional.of(tokens.get(at + 1)).filter(first -> first.kind() == Token.Kind.STRING);
-            }
-        }
-        return Optional.empty();
+        int comma = Brackets.find(tokens, open + 1, ",");
+        return comma + 1 < tokens.size() && tokens.get(comma).is(",")
+                ? Optional.of(tokens.get(comma + 1)).filter(Token::isString)
+                : Optional.empty();
     }
 
     /** {@code YYYY} is meant where there is a week, and {@code DD} where there is no month. */

@@ -1,22 +1,17 @@
 package io.millrace.flinksql;
 
+import io.millrace.planner.postgres.lexer.Brackets;
 import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.result.MaintainedTables;
 import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.StatementEdits;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** The {@code ORDER BY} without a limit that ends the query of a maintained table. It selects no rows; it is the order in which they are shown. */
 final class ViewOrder {
-
-    private static final Set<String> LIMITS = Set.of("LIMIT", "OFFSET", "FETCH");
-    private static final Set<String> MODIFIERS = Set.of("ASC", "DESC", "NULLS");
 
     private final SqlStatement statement;
     private final List<Token> query;
@@ -30,24 +25,22 @@ final class ViewOrder {
 
     public static Optional<ViewOrder> of(SqlStatement statement) {
         List<Token> tokens = statement.tokens();
-        tokens = tokens.subList(Math.min(tokens.size(), find(tokens, token -> token.is("AS")) + 1), tokens.size());
-        while (tokens.size() > 2
-                && tokens.get(0).is("(")
-                && find(tokens, token -> token.is(")")) == tokens.size() - 1) {
+        tokens = tokens.subList(Math.min(tokens.size(), Brackets.find(tokens, 0, "AS") + 1), tokens.size());
+        while (tokens.size() > 2 && tokens.get(0).is("(") && Brackets.closing(tokens, 0) == tokens.size() - 1) {
             tokens = tokens.subList(1, tokens.size() - 1);
         }
-        int order = find(tokens, token -> token.is("ORDER"));
+        int order = Brackets.find(tokens, 0, "ORDER");
         List<Token> clause = tokens.subList(order, tokens.size());
-        return clause.size() < 3 || find(clause, token -> LIMITS.stream().anyMatch(token::is)) < clause.size()
+        return clause.size() < 3 || Brackets.find(clause, 0, "LIMIT", "OFFSET", "FETCH") < clause.size()
                 ? Optional.empty()
                 : Optional.of(new ViewOrder(statement, tokens.subList(0, order), clause));
     }
 
     /** The statement with blanks in place of the clause. */
     public SqlStatement withoutClause() {
-        Map<Token, String> blanks = new HashMap<>();
-        clause.forEach(token -> blanks.put(token, token.text().replaceAll("[^\n]", " ")));
-        return statement.with(blanks);
+        return new StatementEdits(statement)
+                .replace(clause.get(0).at().to(clause.get(clause.size() - 1).at()), " ")
+                .result();
     }
 
     /**
@@ -58,8 +51,8 @@ final class ViewOrder {
      */
     public String option(List<String> selected, List<String> names) {
         List<String> terms = new ArrayList<>();
-        for (List<Token> term : split(clause.subList(2, clause.size()))) {
-            int end = find(term, token -> MODIFIERS.stream().anyMatch(token::is));
+        for (List<Token> term : Brackets.split(clause.subList(2, clause.size()))) {
+            int end = Brackets.find(term, 0, "ASC", "DESC", "NULLS");
             int column = column(term.subList(0, end), selected);
             if (column < 0 || column >= names.size() || !names.get(column).matches("[^-,$\\s]([^,]*[^,\\s])?")) {
                 break;
@@ -89,10 +82,10 @@ final class ViewOrder {
     }
 
     private List<List<Token>> selectList() {
-        int from = Math.min(query.size(), find(query, token -> token.is("SELECT")) + 1);
+        int from = Math.min(query.size(), Brackets.find(query, 0, "SELECT") + 1);
         from += from < query.size() && query.get(from).is("DISTINCT") ? 1 : 0;
         List<Token> rest = query.subList(from, query.size());
-        return split(rest.subList(0, find(rest, token -> token.is("FROM"))));
+        return Brackets.split(rest.subList(0, Brackets.find(rest, 0, "FROM")));
     }
 
     /** Whether an item of the select list is the expression, with or without an alias. */
@@ -105,28 +98,5 @@ final class ViewOrder {
                         .allMatch(i -> item.get(i)
                                 .value()
                                 .equalsIgnoreCase(expression.get(i).value()));
-    }
-
-    private static List<List<Token>> split(List<Token> list) {
-        List<List<Token>> parts = new ArrayList<>();
-        for (int from = 0; from <= list.size(); ) {
-            int to = from + find(list.subList(from, list.size()), token -> token.is(","));
-            parts.add(list.subList(from, to));
-            from = to + 1;
-        }
-        return parts;
-    }
-
-    /** The first match outside brackets, or their end; the size if there is none. */
-    private static int find(List<Token> tokens, Predicate<Token> wanted) {
-        int depth = 0;
-        for (int at = 0; at < tokens.size(); at++) {
-            Token token = tokens.get(at);
-            depth += token.is("(") || token.is("[") ? 1 : token.is(")") || token.is("]") ? -1 : 0;
-            if (depth == 0 && wanted.test(token)) {
-                return at;
-            }
-        }
-        return tokens.size();
     }
 }

@@ -1,22 +1,30 @@
 package io.millrace.planner;
 
+import static io.millrace.optimizer.logical.Lists.append;
+import static io.millrace.optimizer.logical.Lists.map;
+
 import io.millrace.data.SecretOptions;
 import io.millrace.planner.names.ProjectNames;
+import io.millrace.planner.postgres.lexer.Brackets;
+import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Option;
+import io.millrace.planner.postgres.syntax.TableDefinition;
+import io.millrace.planner.postgres.syntax.Tokens;
 import io.millrace.planner.text.EditableSyntax;
 import io.millrace.planner.text.FileName;
 import io.millrace.planner.text.MaterializedSyntax;
-import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SourceText;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.StatementHead;
 import io.millrace.planner.text.StatementKind;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -48,8 +56,8 @@ public record ClientDdl(
     static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,99}");
     private static final String USE_A_FILE = "Write this statement into a file of the project.";
 
-    /** Stands for the one variable that a client may use, and has its length. */
-    private static final String MASKED_BROKER = "#{BROKER}";
+    /** The one variable that a client may use. */
+    private static final String BROKER = "${BROKER}";
 
     public enum Action {
         CREATE,
@@ -77,116 +85,70 @@ public record ClientDdl(
 
     /** Whether a statement creates, drops or alters a materialized view. */
     public static boolean isOfMaterializedView(SqlStatement statement) {
-        Reader reader = new Reader(statement);
-        return reader.action() != null && reader.kind() == Kind.MATERIALIZED_VIEW;
+        return kindOf(statement.head()) == Kind.MATERIALIZED_VIEW;
+    }
+
+    private static @Nullable Kind kindOf(StatementHead head) {
+        String words = String.join(" ", append(head.modifiers(), head.noun()));
+        return Stream.of(Kind.values())
+                .filter(kind ->
+                        words.equals(kind.words()) || (head.creates() && words.equals("OR REPLACE " + kind.words())))
+                .findFirst()
+                .orElse(null);
     }
 
     /**
-     * @param variables those of the project, which say what its dialect is
-     * @throws SqlError if the text is not exactly one such statement, or uses what a client may not
+     * @param statement from {@link ClientText#read}
+     * @throws SqlError if it is not such a statement, or uses what a client may not
      */
-    public static ClientDdl parse(String text, Map<String, String> variables) {
-        SqlFile file =
-                new SqlFile("statement", text.replaceFirst(Pattern.quote("'${BROKER}'"), "'" + MASKED_BROKER + "'"));
-        requirePlain(file);
-        List<SqlStatement> statements = Script.read(List.of(file), variables).statements();
-        Reader reader = statements.size() == 1 ? new Reader(statements.get(0)) : null;
-        Action action = reader == null ? null : reader.action();
-        Kind kind = reader == null ? null : reader.kind();
-        if (reader == null || action == null || kind == null) {
-            throw SqlError.at(
-                    file,
-                    SourceText.positionInFile(file, 0, 1),
-                    "In the project's dialect, this text is not one CREATE, DROP or ALTER statement",
-                    "Send one statement at a time.");
+    public static ClientDdl of(SqlStatement statement) {
+        SqlFile file = statement.file();
+        // The mask has the length of the variable, so that places hold.
+        requirePlain(
+                new SqlFile(file.name(), file.text().replaceFirst(Pattern.quote("'" + BROKER + "'"), "'#{BROKER}'")));
+        Kind kind = kindOf(statement.head());
+        if (kind == null) {
+            throw ClientText.notOne(file);
         }
-        boolean isConditional = action == Action.CREATE
-                ? reader.take("IF", "NOT", "EXISTS")
-                : action != Action.REPLACE && reader.take("IF", "EXISTS");
-        Token name = reader.name(action == Action.CREATE || action == Action.REPLACE);
-        if (action == Action.DROP || action == Action.RENAME) {
-            Token newName = reader.restOfChange(action, kind);
-            return new ClientDdl(
-                    action,
-                    kind,
-                    name.value(),
-                    isConditional,
-                    "",
-                    newName == null ? "" : newName.value(),
-                    newName == null ? "" : newName.text(),
-                    0,
-                    Map.of());
+        ClientDdl ddl = statement.placed(new Reader(statement, kind)::read);
+        if (!ddl.options.containsKey(ClientOptions.BROKERS)) {
+            requirePlain(file);
         }
-        reader.checkDefinition(action, kind);
-        if (!reader.options.containsKey(ClientOptions.BROKERS)) {
-            refuse(new SqlFile("statement", text), "${", "Variables and secrets");
-        }
-        String create = "CREATE " + kind.words() + " ";
-        StringBuilder rest =
-                new StringBuilder(text.substring(name.start(), statements.get(0).end()));
-        if (reader.endOfKeylessColumns >= 0) {
-            String key = statements.get(0).dialect() == SqlDialect.FLINK ? "`$id`" : "\"$id\"";
-            int end = reader.endOfKeylessColumns - name.start();
-            rest.insert(end, ", " + key + " bigint PRIMARY KEY");
-        }
-        String definition = create + rest;
-        return new ClientDdl(
-                action,
-                kind,
-                name.value(),
-                isConditional,
-                definition,
-                "",
-                name.text(),
-                name.start() - create.length(),
-                Map.copyOf(reader.options));
+        return ddl;
     }
 
-    /** Whether the file of a statement has nothing else, not even a comment around it. */
-    public static boolean isAlone(SqlStatement create) {
-        List<Token> tokens = create.tokens();
-        String text = create.file().text();
-        return text.substring(0, create.position(tokens.get(0)).offset()).isBlank()
-                && text.substring(create.endOffset(tokens.get(tokens.size() - 1)))
-                        .matches("[\\s;]*");
+    /** Whether the file of some statements has nothing else, not even a comment around them. */
+    public static boolean isAlone(SqlStatement... own) {
+        String text = own[0].file().text();
+        int from = 0;
+        for (SqlStatement statement : own) {
+            if (!text.substring(from, statement.position().offset()).matches("[\\s;]*")) {
+                return false;
+            }
+            from = statement.endOffset();
+        }
+        return text.substring(from).matches("[\\s;]*");
     }
 
     /** The text after the AS of a view or a maintained table; empty for other statements. */
     public static String queryOf(SqlStatement create) {
-        if (create.kind() != StatementKind.CREATE_VIEW && create.kind() != StatementKind.CREATE_TABLE_AS) {
-            return "";
-        }
-        Reader reader = new Reader(create);
-        while (!reader.isAtEnd() && !reader.take("AS")) {
-            reader.skip();
-        }
-        if (reader.isAtEnd()) {
-            return "";
-        }
-        // From the file, so that it has variables in place of their values.
-        List<Token> tokens = create.tokens();
-        return SecretOptions.hideInHints(create.file()
-                .text()
-                .substring(create.position(reader.peek()).offset(), create.endOffset(tokens.get(tokens.size() - 1))));
+        int first = Brackets.find(create.tokens(), 0, "AS") + 1;
+        boolean hasQuery = create.kind() == StatementKind.CREATE_VIEW || create.kind() == StatementKind.CREATE_TABLE_AS;
+        return hasQuery && first < create.tokens().size()
+                ? SecretOptions.hideInHints(
+                        create.part(first, create.tokens().size()).textInFile())
+                : "";
     }
 
     /** A client's materialized view as a plain view with the same columns, without its options and its key. */
     public static String asPlainView(SqlStatement create) {
-        List<Token> tokens = create.tokens();
-        Reader reader = new Reader(create);
-        while (!reader.take("VIEW") && !reader.take("TABLE")) {
-            reader.skip();
-        }
-        int start = create.position(reader.peek()).offset();
-        while (!reader.peek().is("AS")
-                && !reader.peek().is("WITH")
-                && !tokens.get(tokens.indexOf(reader.peek()) + 1).is("PRIMARY")) {
-            reader.skip();
-        }
+        StatementHead head = create.head();
+        Tokens in = create.afterName();
+        int end = head.length()
+                + (in.is("(", "PRIMARY") ? 0 : in.until(Set.of("AS", "WITH")).size());
         return "CREATE VIEW "
-                + create.file()
-                        .text()
-                        .substring(start, create.position(reader.peek()).offset()) + " AS " + queryOf(create) + ";";
+                + create.part(create.tokens().indexOf(head.name().get(0)), end).textInFile() + " AS " + queryOf(create)
+                + ";";
     }
 
     /** On the text, not on tokens: Flink's parser knows kinds of comment that could hide these from a lexer. */
@@ -207,126 +169,156 @@ public record ClientDdl(
         }
     }
 
-    /** Reads the tokens of a statement from left to right. */
+    /** Reads a statement from its name on. */
     private static final class Reader {
         private final SqlStatement statement;
-        private final List<Token> tokens;
-        private int at;
-        private final Map<String, String> options = new LinkedHashMap<>();
+        private final StatementHead head;
+        private final Kind kind;
+        private final Tokens in;
+        private Map<String, String> options = Map.of();
 
         /** The offset after the last column of a table that has neither a key nor a connector, and so gets a hidden key; otherwise -1. */
         private int endOfKeylessColumns = -1;
 
-        Reader(SqlStatement statement) {
+        Reader(SqlStatement statement, Kind kind) {
             this.statement = statement;
-            this.tokens = statement.tokens();
+            this.head = statement.head();
+            this.kind = kind;
+            this.in = statement.afterName();
         }
 
-        @Nullable
-        Action action() {
-            if (take("CREATE")) {
-                return take("OR", "REPLACE") ? Action.REPLACE : Action.CREATE;
+        ClientDdl read() {
+            Token name = name(head.name(), head.creates());
+            if (!head.creates()) {
+                Token newName = restOfChange();
+                return new ClientDdl(
+                        newName == null ? Action.DROP : Action.RENAME,
+                        kind,
+                        name.value(),
+                        head.isConditional(),
+                        "",
+                        newName == null ? "" : newName.value(),
+                        newName == null ? "" : newName.text(),
+                        0,
+                        Map.of());
             }
-            return take("DROP") ? Action.DROP : take("ALTER") ? Action.RENAME : null;
+            checkDefinition();
+            String create = "CREATE " + kind.words() + " ";
+            StringBuilder rest = new StringBuilder(statement.source().text().substring(name.start(), statement.end()));
+            if (endOfKeylessColumns >= 0) {
+                rest.insert(
+                        endOfKeylessColumns - name.start(),
+                        ", " + statement.dialect().quoted(TableDefinition.HIDDEN_KEY) + " bigint PRIMARY KEY");
+            }
+            return new ClientDdl(
+                    head.has("REPLACE") ? Action.REPLACE : Action.CREATE,
+                    kind,
+                    name.value(),
+                    head.isConditional(),
+                    create + rest,
+                    "",
+                    name.text(),
+                    statement.position(name).offset() - create.length(),
+                    options);
         }
 
-        @Nullable
-        Kind kind() {
-            return Stream.of(Kind.values())
-                    .filter(kind -> take(kind.words().split(" ")))
-                    .findFirst()
-                    .orElse(null);
-        }
-
-        /** @param isNew whether a file and a topic are going to be named after it */
-        Token name(boolean isNew) {
-            for (String part : List.of("millrace", "public")) {
-                if (at + 1 < tokens.size()
-                        && peek().value().equalsIgnoreCase(part)
-                        && tokens.get(at + 1).is(".")) {
-                    at += 2;
-                }
+        /**
+         * The project's name for a written one.
+         *
+         * @param isNew whether a file and a topic are going to be named after it
+         */
+        private Token name(List<Token> written, boolean isNew) {
+            List<Token> parts = written;
+            for (String prefix : List.of("millrace", "public")) {
+                parts = parts.size() > 1 && parts.get(0).value().equalsIgnoreCase(prefix)
+                        ? parts.subList(1, parts.size())
+                        : parts;
             }
-            Token name = peek();
-            if (isAtEnd()
-                    || !name.isLabel()
-                    || (isNew && !NAME.matcher(name.value()).matches())) {
-                throw error(
-                        "A name of at most 100 ASCII letters, digits and underscores is expected here",
-                        name.is("\"")
-                                ? "Flink's dialect quotes names with backticks. For PostgreSQL's, put 'dialect: postgres' into millrace.yaml."
-                                : "Its file and topic are named after it.");
+            Token wrong = parts.isEmpty()
+                    ? in.current()
+                    : parts.stream()
+                            .filter(part -> isNew && !NAME.matcher(part.value()).matches())
+                            .findFirst()
+                            .orElse(null);
+            if (wrong != null) {
+                throw wrong.at()
+                        .error(
+                                "A name of at most 100 ASCII letters, digits and underscores is expected here",
+                                wrong.is("\"")
+                                        ? "Flink's dialect quotes names with backticks. For PostgreSQL's, put 'dialect: postgres' into millrace.yaml."
+                                        : "Its file and topic are named after it.");
             }
-            at++;
-            if (isSymbol(".")) {
-                at++;
-                return new Token(
-                        Token.Kind.QUOTED_IDENTIFIER,
-                        statement
-                                .dialect()
-                                .quoted(name.value() + "." + name(isNew).value()),
-                        name.start());
-            }
-            return name;
+            return parts.size() == 1
+                    ? parts.get(0)
+                    : new Token(
+                            Token.Kind.QUOTED_IDENTIFIER,
+                            statement.dialect().quoted(String.join(".", map(parts, Token::value))),
+                            parts.get(0).start());
         }
 
         /** Returns the new name of a RENAME. */
-        @Nullable
-        Token restOfChange(Action action, Kind kind) {
-            if (kind == Kind.FUNCTION && isSymbol("(")) {
-                skip(); // a name has only one function
+        private @Nullable Token restOfChange() {
+            if (kind == Kind.FUNCTION && in.is("(")) {
+                var unused = in.inBrackets(); // a name has only one function
             }
             Token newName = null;
-            if (action == Action.DROP) {
-                boolean unused =
-                        take("RESTRICT") || take("CASCADE"); // either way, it is refused while anything depends on it
-            } else if (take("RENAME", "TO")) {
-                newName = name(true);
+            if (head.verb().equals("DROP")) {
+                var unused =
+                        in.acceptAny("RESTRICT", "CASCADE"); // either way, it is refused while anything depends on it
+            } else if (in.accept("RENAME", "TO")) {
+                newName = name(StatementHead.name(in), true);
             } else {
                 throw error(
                         "ALTER can only RENAME TO here",
                         "Edit the file that has the definition. In PostgreSQL's dialect, ALTER TABLE also changes the columns and constraints of an editable table.");
             }
-            if (!isAtEnd()) {
-                throw error("'" + peek().text() + "' is not supported here", "Name one at a time, readers first.");
+            if (!in.isAtEnd()) {
+                throw error("'" + in.peek().text() + "' is not supported here", "Name one at a time, readers first.");
             }
             return newName;
         }
 
-        void checkDefinition(Action action, Kind kind) {
-            if (kind == Kind.MATERIALIZED_VIEW) {
-                new MaterializedSyntax(statement).asCreateTable();
+        private void checkDefinition() {
+            if (head.has("REPLACE") && head.isConditional()) {
+                throw statement
+                        .identifier("IF")
+                        .orElseThrow()
+                        .at()
+                        .error("IF NOT EXISTS contradicts OR REPLACE", "Remove one of them.");
+            } else if (kind == Kind.MATERIALIZED_VIEW) {
+                var unused = MaterializedSyntax.of(statement);
             }
-            boolean hasList = isSymbol("(");
+            boolean hasList = in.is("(");
             if (hasList) {
-                skip();
+                var unused = in.inBrackets();
             }
-            if (kind == Kind.MATERIALIZED_VIEW && isPostgres() && take("WITH")) {
+            if (kind == Kind.MATERIALIZED_VIEW && isPostgres()) {
                 checkOptions(
                         (key, value) -> ClientOptions.OF_VIEWS.contains(key),
                         "A materialized view may have " + String.join(", ", ClientOptions.OF_VIEWS)
                                 + ". For others, use a file of the project.");
             }
             if (kind == Kind.TABLE) {
-                checkTable(action, hasList);
+                checkTable(hasList);
             } else if (kind == Kind.FUNCTION) {
                 if (!hasList) {
                     throw error(
                             "A function that a client creates has a list of parameters and RETURN with an expression",
                             "Declare a Java function in a file of the project.");
                 }
-            } else if (!take("AS")) {
+            } else if (!in.accept("AS")) {
                 throw error(
                         "AS is expected here: a view that a client creates has a plain name and no options",
                         USE_A_FILE);
             }
-            List<FileName> files = FileName.in(tokens);
+            List<FileName> files = FileName.in(statement.tokens());
             if (!files.isEmpty()) {
-                throw SqlError.in(
-                        statement,
-                        files.get(0).literal(),
-                        "What a client creates cannot read files",
-                        "Declare the file as a table in the project, and read that table.");
+                throw files.get(0)
+                        .literal()
+                        .at()
+                        .error(
+                                "What a client creates cannot read files",
+                                "Declare the file as a table in the project, and read that table.");
             }
         }
 
@@ -336,10 +328,10 @@ public record ClientDdl(
         }
 
         private void checkSink() {
-            if (isPostgres() && take("WITH")) {
+            if (isPostgres()) {
                 checkTableOptions();
             }
-            if (!(options.containsKey("connector") || options.containsKey(ProjectNames.SERVER)) || !take("AS")) {
+            if (!(options.containsKey("connector") || options.containsKey(ProjectNames.SERVER)) || !in.accept("AS")) {
                 throw error(
                         "CREATE TABLE … AS is not supported here, except for a sink in PostgreSQL's dialect",
                         "CREATE MATERIALIZED VIEW keeps a result up to date. For a copy, create a table and use INSERT … SELECT.");
@@ -351,27 +343,27 @@ public record ClientDdl(
             }
         }
 
-        private void checkTable(Action action, boolean hasColumns) {
+        private void checkTable(boolean hasColumns) {
             if (statement.kind() == StatementKind.CREATE_TABLE_AS) {
                 checkSink();
                 return;
             } else if (!hasColumns) {
                 throw error("The columns of the table are expected here", USE_A_FILE);
             }
-            int endOfColumns = tokens.get(at - 2).end();
-            if (take("COMMENT")) {
-                at++;
+            int endOfColumns = in.peek(-2).end();
+            if (in.accept("COMMENT")) {
+                var unused = in.string();
             }
-            if (take("WITH") && isSymbol("(")) {
+            if (in.is("WITH", "(")) {
                 checkTableOptions();
-            } else if (action == Action.REPLACE) {
+            } else if (head.has("REPLACE")) {
                 throw error(
                         "An editable table cannot be replaced", "Use ALTER TABLE, drop it first, or edit its file.");
-            } else if (isAtEnd() && !EditableSyntax.isEditable(statement)) {
+            } else if (in.isAtEnd() && !EditableSyntax.isEditable(statement)) {
                 endOfKeylessColumns = endOfColumns;
             }
-            if (!isAtEnd()) {
-                throw error("'" + peek().text() + "' is not supported in a table that a client creates", USE_A_FILE);
+            if (!in.isAtEnd()) {
+                throw error("'" + in.peek().text() + "' is not supported in a table that a client creates", USE_A_FILE);
             }
         }
 
@@ -379,73 +371,23 @@ public record ClientDdl(
             checkOptions(
                     (key, value) -> (isPostgres() && options.containsKey(ProjectNames.SERVER))
                             ? ClientOptions.allowsWithServer(key, value)
-                            : ClientOptions.allows(key, value, MASKED_BROKER),
+                            : ClientOptions.allows(key, value, BROKER),
                     "It may be a topic of '${BROKER}', use the connector datagen, or name a server of 'millrace up --ddl-servers'. Write any other table into a file of the project.");
         }
 
+        /** Reads a WITH clause, if one is next. It refuses a key that is given twice. */
         private void checkOptions(BiPredicate<String, String> isAllowed, String hint) {
-            Map<Token, Map.Entry<String, String>> written = new LinkedHashMap<>();
-            do {
-                at++;
-                Token first = peek();
-                String key = textUpTo("=");
-                at++;
-                String value = textUpTo(",", ")");
-                if (options.put(key, value) != null && key.equals(ProjectNames.SERVER)) {
-                    throw SqlError.in(statement, first, "A table has only one server", "Remove one.");
-                }
-                written.put(first, Map.entry(key, value));
-            } while (isSymbol(","));
-            at++;
-            written.forEach((place, option) -> {
-                if (!isAllowed.test(option.getKey(), option.getValue())) {
-                    throw SqlError.in(statement, place, "A table that a client creates cannot have this option", hint);
-                }
-            });
-        }
-
-        private String textUpTo(String... symbols) {
-            StringBuilder text = new StringBuilder();
-            for (; !isAtEnd() && Stream.of(symbols).noneMatch(this::isSymbol); at++) {
-                text.append(peek().value());
-            }
-            return text.toString();
-        }
-
-        /** Passes over one token, or a pair of parentheses. */
-        void skip() {
-            int depth = 0;
-            do {
-                depth += isSymbol("(") ? 1 : isSymbol(")") ? -1 : 0;
-                at++;
-            } while (depth > 0 && !isAtEnd());
-        }
-
-        boolean take(String... words) {
-            for (int i = 0; i < words.length; i++) {
-                if (at + i >= tokens.size() || !tokens.get(at + i).is(words[i])) {
-                    return false;
+            List<Option> written = Option.parse(in);
+            options = Map.copyOf(Option.toMap(written));
+            for (Option option : written) {
+                if (!isAllowed.test(option.key().value(), option.value().value())) {
+                    throw option.key().at().error("A table that a client creates cannot have this option", hint);
                 }
             }
-            at += words.length;
-            return true;
         }
 
-        private boolean isSymbol(String symbol) {
-            return !isAtEnd() && peek().is(symbol);
-        }
-
-        boolean isAtEnd() {
-            return at >= tokens.size();
-        }
-
-        /** The last token at the end. */
-        Token peek() {
-            return tokens.get(Math.min(at, tokens.size() - 1));
-        }
-
-        private SqlError error(String reason, String hint) {
-            return SqlError.in(statement, peek(), reason, hint);
+        private Refusal error(String reason, String hint) {
+            return in.current().at().error(reason, hint);
         }
     }
 }

@@ -1,131 +1,82 @@
 package io.millrace.planner;
 
+import static io.millrace.optimizer.logical.Lists.map;
+
+import io.millrace.planner.postgres.lexer.Brackets;
 import io.millrace.planner.postgres.lexer.Lexer;
 import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.Clause;
 import io.millrace.planner.postgres.syntax.PolicyStatement;
 import io.millrace.planner.postgres.syntax.PrivilegeStatement;
-import io.millrace.planner.postgres.syntax.SchemaParser;
-import io.millrace.planner.postgres.syntax.SchemaStatement;
 import io.millrace.planner.postgres.syntax.Statement;
-import io.millrace.planner.postgres.syntax.StatementParser;
-import io.millrace.planner.postgres.syntax.TableDefinition;
+import io.millrace.planner.postgres.syntax.Tokens;
 import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SourceText;
 import io.millrace.planner.text.SqlDialect;
+import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlStatement;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.Stream;
 
-/** Tells what kind of definition a client has sent, before it is read as a {@link ClientDdl}. Its methods throw {@code Refusal}. */
+/** Reads the text of a client's DDL. Its methods throw {@link SqlError}, with a place in the file {@value #FILE}. */
 public final class ClientText {
-    private final String text;
-    /** None unless the project is in PostgreSQL's dialect. */
-    private final List<Token> tokens;
+    public static final String FILE = "statement";
 
-    private ClientText(String text, List<Token> tokens) {
-        this.text = text;
-        this.tokens = tokens;
-    }
+    private ClientText() {}
 
-    public static ClientText of(String text, SqlDialect dialect) {
-        return new ClientText(
-                text,
-                dialect == SqlDialect.POSTGRES
-                        ? Lexer.statement(text, 0).stream()
-                                .filter(token -> !token.is(";"))
-                                .toList()
-                        : List.of());
-    }
-
-    /** Without comments and line ends. */
-    public String sql() {
-        return new Clause(tokens).sql();
-    }
-
-    /** The same, and it fails if the text has variables or secret references. */
-    public String plainSql() {
-        ClientDdl.requirePlain(new SqlFile("statement", text));
-        return sql();
-    }
-
-    /** Whether it is a {@link PolicyStatement}, in either dialect. */
-    public boolean isAboutPolicy() {
-        try {
-            return PolicyStatement.matches(
-                    of(text, SqlDialect.POSTGRES).tokens.stream().map(Token::text));
-        } catch (Refusal e) {
-            return false; // it is in Flink's dialect
+    /** No variables are substituted. Statements about indexes, policies and privileges are in PostgreSQL's dialect in any project. */
+    public static SqlStatement read(String text, SqlDialect dialect) {
+        SqlFile file = new SqlFile(FILE, text);
+        boolean isPostgres = dialect == SqlDialect.POSTGRES
+                || words(text).skip(1).limit(1).anyMatch("index"::equals)
+                || PolicyStatement.matches(words(text))
+                || isAboutPrivileges(text);
+        List<SqlStatement> statements = Script.asWritten(file, isPostgres ? SqlDialect.POSTGRES : dialect);
+        if (statements.size() != 1) {
+            throw notOne(file);
         }
+        return statements.get(0);
+    }
+
+    static SqlError notOne(SqlFile file) {
+        return SqlError.at(
+                file,
+                SourceText.positionInFile(file, 0, 1),
+                "In the project's dialect, this text is not one CREATE, DROP or ALTER statement",
+                "Send one statement at a time.");
     }
 
     /** Whether it is a {@link PrivilegeStatement}, in either dialect. */
     public static boolean isAboutPrivileges(String text) {
+        return PrivilegeStatement.matches(words(text));
+    }
+
+    private static Stream<String> words(String text) {
         try {
-            return PrivilegeStatement.matches(
-                    of(text, SqlDialect.POSTGRES).tokens.stream().map(Token::text));
+            return Lexer.statement(text, 0).stream().map(Token::text).filter(word -> !word.equals(";"));
         } catch (Refusal e) {
-            return false;
+            return Stream.of(); // it is in Flink's dialect
         }
     }
 
-    /** Whether it is {@code CREATE INDEX} or {@code DROP INDEX}, which are in PostgreSQL's dialect in any project. */
-    public static boolean isAboutIndex(String text) {
-        try {
-            return of(text, SqlDialect.POSTGRES).is(1, "index");
-        } catch (Refusal e) {
-            return false;
+    /** What a statement stands for: one for each table of a DROP, and a table without the clauses for PostgreSQL's storage. */
+    public static List<SqlStatement> parts(SqlStatement statement) {
+        Tokens in = statement.read();
+        if (statement.dialect() != SqlDialect.POSTGRES) {
+            return List.of(statement);
+        } else if (in.accept("drop", "table")) {
+            String start = in.accept("if", "exists") ? "drop table if exists " : "drop table ";
+            List<List<Token>> tables = Brackets.split(in.rest());
+            return tables.size() < 2
+                    ? List.of(statement)
+                    : map(tables, table -> read(start + new Clause(table).sql(), SqlDialect.POSTGRES));
         }
-    }
-
-    public Optional<SchemaStatement> schemaStatement() {
-        Optional<SchemaStatement> parsed = tokens.isEmpty() ? Optional.empty() : SchemaParser.parse(tokens);
-        if (parsed.isPresent() && !(parsed.get() instanceof SchemaStatement.NoEffect)) {
-            ClientDdl.requirePlain(new SqlFile("statement", text));
-        }
-        return parsed;
-    }
-
-    /** Empty unless it is about a type, a domain or a collation. */
-    public Optional<SqlStatement> typeStatement() {
-        if (!is(1, "type") && !is(1, "domain") && !is(1, "collation")) {
-            return Optional.empty();
-        }
-        if (is(0, "drop") && tokens.stream().anyMatch(token -> token.is(","))) {
-            throw tokens.get(0).at().unsupported("A list of types", "Drop one at a time.");
-        }
-        SqlFile file = new SqlFile("statement", text);
-        ClientDdl.requirePlain(file);
-        return Script.read(List.of(file), SqlDialect.POSTGRES.asVariables()).statements().stream()
-                .findFirst()
-                .filter(TypeStatements::covers);
-    }
-
-    /** What it stands for: one statement for each table of a DROP, and a table without the clauses for PostgreSQL's storage. */
-    public List<String> statements() {
-        if (is(0, "drop") && is(1, "table") && tokens.stream().anyMatch(token -> token.is(","))) {
-            int first = is(2, "if") ? 4 : 2;
-            List<String> drops = new ArrayList<>();
-            for (int from = first, to = first; to <= tokens.size(); to++) {
-                if (to == tokens.size() || is(to, ",")) {
-                    drops.add(new Clause(tokens.subList(0, first)).sql() + " "
-                            + new Clause(tokens.subList(from, to)).sql());
-                    from = to + 1;
-                }
-            }
-            return drops.isEmpty() ? List.of(text) : drops;
-        } else if (is(0, "create")
-                && (is(1, "table") || is(1, "unlogged"))
-                && StatementParser.parse(tokens) instanceof Statement.CreateTable) {
-            TableDefinition table = TableDefinition.parse(tokens);
-            return List.of(table.hasStorageClauses() ? table.sql() : text);
-        }
-        return List.of(text);
-    }
-
-    private boolean is(int at, String word) {
-        return at < tokens.size() && tokens.get(at).is(word);
+        return (in.is("create", "table") || in.is("create", "unlogged"))
+                        && statement.syntax() instanceof Statement.CreateTable table
+                        && table.definition().hasStorageClauses()
+                ? List.of(read(table.definition().sql(), SqlDialect.POSTGRES))
+                : List.of(statement);
     }
 }

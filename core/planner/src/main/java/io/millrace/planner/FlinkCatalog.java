@@ -12,7 +12,6 @@ import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
-import io.millrace.planner.functions.InlineFunctions;
 import io.millrace.planner.logical.BoundOperation;
 import io.millrace.planner.logical.FlinkEnvironment;
 import io.millrace.planner.logical.JavaFunctions;
@@ -59,18 +58,15 @@ record FlinkCatalog(Session session, Resolved resolved, PlanBuilder plan) implem
             String catalog,
             String database,
             ZoneId zone,
-            Map<String, InlineFunction> functions,
-            PostgresFunctions ofPostgres,
+            Map<String, SqlFunctions.Defined> functions,
             UserTypes types) {
-        static Session of(
-                FlinkEnvironment flink, InlineFunctions functions, PostgresFunctions ofPostgres, UserTypes types) {
+        static Session of(FlinkEnvironment flink, Map<String, SqlFunctions.Defined> functions, UserTypes types) {
             return new Session(
                     flink,
                     String.valueOf(flink.getCurrentCatalog()),
                     String.valueOf(flink.getCurrentDatabase()),
                     flink.getConfig().getLocalTimeZone(),
-                    functions.all(),
-                    ofPostgres,
+                    functions,
                     types);
         }
 
@@ -189,12 +185,13 @@ record FlinkCatalog(Session session, Resolved resolved, PlanBuilder plan) implem
 
     @Override
     public List<SqlFunction> sqlFunctions(String name, boolean asOwner) {
-        return session.ofPostgres.named(name);
+        return SqlFunctions.Defined.in(session.functions, name).overloads();
     }
 
     @Override
     public Optional<InlineFunction> inlineFunction(String name) {
-        return Optional.ofNullable(session.functions.get(name.toLowerCase(Locale.ROOT)));
+        return Optional.ofNullable(
+                SqlFunctions.Defined.in(session.functions, name).inline());
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.millrace.data.MillraceException;
 import io.millrace.plan.postgres.JsonStrings;
 import io.millrace.planner.names.ProjectNames;
 import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Option;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.tables.ColumnlessTable;
 import io.millrace.planner.tables.FileTables;
@@ -13,9 +14,7 @@ import io.millrace.planner.text.FileName;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.StatementKind;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -100,14 +99,9 @@ public final class Planner {
 
     /** What the script sets; statements that are wrong are refused when they are planned. */
     private static Map<String, String> settings(List<SqlStatement> statements) {
-        Map<String, String> settings = new HashMap<>();
-        for (SqlStatement statement : statements) {
-            List<Token> tokens = statement.tokens();
-            if (statement.kind() == StatementKind.SET && tokens.size() == 4) {
-                settings.put(tokens.get(1).value(), tokens.get(3).value());
-            }
-        }
-        return settings;
+        return Option.toMap(statements.stream()
+                .flatMap(statement -> statement.setting().stream())
+                .toList());
     }
 
     /** How the files look that a script names: with other columns, the script means something else. */

@@ -19,7 +19,6 @@ import io.millrace.planner.analysis.SecretNames;
 import io.millrace.planner.analysis.TemporaryFunctions;
 import io.millrace.planner.errors.ErrorTranslation;
 import io.millrace.planner.errors.Names;
-import io.millrace.planner.functions.InlineFunctions;
 import io.millrace.planner.functions.SourceFunctions;
 import io.millrace.planner.logical.FlinkEnvironment;
 import io.millrace.planner.postgres.catalog.DeclaredTable;
@@ -34,7 +33,6 @@ import io.millrace.planner.tables.TableDeclarations;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.EditableSyntax;
 import io.millrace.planner.text.FileName;
-import io.millrace.planner.text.MaterializedSyntax;
 import io.millrace.planner.text.QueryText;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
@@ -202,7 +200,8 @@ public final class PlanningEnvironment {
 
     /** Whether no {@code USE} has left the database in which a project has its names. */
     public boolean isInProject() {
-        return qualified(List.of("")).startsWith(Definitions.DEFAULT_PATH);
+        return Definitions.DEFAULT_PATH.equals(
+                environment.getCurrentCatalog() + "." + environment.getCurrentDatabase() + ".");
     }
 
     /**
@@ -225,13 +224,13 @@ public final class PlanningEnvironment {
         Statement.Kind kind = switch (create.kind()) {
             case CREATE_VIEW -> Statement.Kind.VIEW;
             case CREATE_FUNCTION ->
-                create.hasLeading("SYSTEM") ? Statement.Kind.SYSTEM_FUNCTION : Statement.Kind.FUNCTION;
+                create.head().has("SYSTEM") ? Statement.Kind.SYSTEM_FUNCTION : Statement.Kind.FUNCTION;
             case CREATE_MODEL -> Statement.Kind.MODEL;
             default -> Statement.Kind.TABLE;
         };
         List<String> path = List.of(name.text());
         environment.executeInternal(ofPostgres.drop(
-                new Statement.Drop(kind, create.hasLeading("TEMPORARY"), true, List.of(path), false), path));
+                new Statement.Drop(kind, create.head().has("TEMPORARY"), true, List.of(path), false), path));
     }
 
     /** Runs a step, and gives what it throws a place in the statement. */
@@ -272,9 +271,9 @@ public final class PlanningEnvironment {
         sources.compileJava(given, jars);
         return given.kind() == StatementKind.SET
                         || given.kind() == StatementKind.RESET
-                        || InlineFunctions.isDefinition(given)
+                        || given.isSqlFunction()
                         || given.isPythonFunction()
-                        || TypeStatements.covers(given)
+                        || given.isAboutType()
                         || given.declared().isPresent()
                 ? given
                 : frontEnd(given).prepare(given);
@@ -352,10 +351,8 @@ public final class PlanningEnvironment {
         CreateTableOperation template =
                 placed(statement, () -> frontEnd(statement).editable(statement));
         run(withOptions(template, EditableSyntax.OPTIONS), statement);
-        StatementNames.Name name =
-                StatementNames.subject(statement).orElseThrow().name();
-        editable.put(name, template);
-        declarations.put(qualified(List.of(name.text())), statement);
+        editable.put(StatementNames.subject(statement).orElseThrow().name(), template);
+        declarations.put(target(statement), statement);
     }
 
     private static CreateTableOperation withOptions(CreateTableOperation table, Map<String, String> options) {
@@ -393,7 +390,8 @@ public final class PlanningEnvironment {
     boolean isSkipped(SqlStatement statement) {
         served.forgetDropped();
         return statement.isMaterialized()
-                && new MaterializedSyntax(statement).ifNotExists()
+                && statement.head().isConditional()
+                && !statement.head().has("OR")
                 && served.table(TableDeclarations.identifier(environment, statement))
                         .isPresent();
     }
@@ -413,7 +411,7 @@ public final class PlanningEnvironment {
                 if (!created.add(target(statement)) && statement.isMaterialized()) {
                     throw SqlError.in(
                             statement,
-                            statement.definedPath().orElseThrow().last(),
+                            statement.nameToken(),
                             "Table '" + statement.definedName().orElseThrow() + "' is defined twice",
                             "Keep one definition; to change the table, edit its query.");
                 }
@@ -444,13 +442,12 @@ public final class PlanningEnvironment {
 
     /** What a statement creates or fills, as {@code catalog.database.name}. */
     private String target(SqlStatement statement) {
-        return (statement.kind() == StatementKind.INSERT ? statement.pathAfter("INTO") : statement.definedPath())
-                .filter(path -> path.names().size() <= 3)
-                .map(path -> String.join(
+        int parts = statement.head().name().size();
+        return parts == 0 || parts > 3
+                ? ""
+                : String.join(
                         ".",
-                        TableDeclarations.identifier(environment, statement.dialect(), path.names())
-                                .toList()))
-                .orElse("");
+                        TableDeclarations.identifier(environment, statement).toList());
     }
 
     /** The plan of all inserts that were validated; {@code statements} are these, in order. */
@@ -587,17 +584,5 @@ public final class PlanningEnvironment {
                         .filter(statement -> statement.kind() != StatementKind.INSERT)
                         .findFirst()
                         .orElse(statements.get(0)));
-    }
-
-    /** {@code catalog.database.name} of a path as it is written, seen from the current catalog and database. */
-    String qualified(List<String> names) {
-        List<String> full = new ArrayList<>(names);
-        if (full.size() == 1) {
-            full.add(0, String.valueOf(environment.getCurrentDatabase()));
-        }
-        if (full.size() == 2) {
-            full.add(0, String.valueOf(environment.getCurrentCatalog()));
-        }
-        return String.join(".", full);
     }
 }

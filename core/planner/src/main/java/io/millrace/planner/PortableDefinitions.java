@@ -1,7 +1,7 @@
 package io.millrace.planner;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.millrace.planner.functions.InlineFunctions;
+import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.FileName;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlDialect;
@@ -83,7 +83,33 @@ public record PortableDefinitions(
 
     /** It accepts only types, views and SQL functions, and ignores any other statement, so the texts need not be trusted. */
     public ReadDefinitions parse() {
-        return new ParsedDefinitions(this);
+        Definitions all = new Definitions();
+        Stream.of(
+                        new TreeMap<>(types).values().stream().map(type -> String.join(";\n", type)),
+                        views.values().stream(),
+                        functions.values().stream())
+                .flatMap(texts -> texts)
+                .forEach(text -> add(text, all));
+        return new ReadDefinitions(
+                all,
+                Set.of(),
+                Stream.concat(functions.keySet().stream(), otherFunctions.stream())
+                        .collect(Collectors.toSet()));
+    }
+
+    private static void add(String text, Definitions all) {
+        if (text.contains("${")) {
+            return; // a reference could read a file or the environment
+        }
+        SqlFile file = new SqlFile("definition", text);
+        try {
+            List<SqlStatement> accepted = Script.asWritten(file, SqlDialect.POSTGRES).stream()
+                    .filter(each -> each.dialect() == SqlDialect.POSTGRES && (each.isAboutType() || isPlainSql(each)))
+                    .toList();
+            all.add(new Script(List.of(file), Map.of(), accepted), true);
+        } catch (SqlError e) {
+            // A definition that this release cannot read is missing.
+        }
     }
 
     public boolean hasView(String name) {
@@ -102,7 +128,7 @@ public record PortableDefinitions(
             SqlFile file = new SqlFile(view, script);
             ClientDdl.requirePlain(new SqlFile(view, script.replace(SqlDialect.MARK, " ")));
             List<SqlStatement> statements = Script.split(file, Map.of());
-            return statements.stream().allMatch(each -> TypeStatements.covers(each) || isPlainSql(each))
+            return statements.stream().allMatch(each -> each.isAboutType() || isPlainSql(each))
                     ? Optional.of(statements.stream()
                             .map(each -> textOf(each) + ";\n")
                             .collect(Collectors.joining()))
@@ -114,7 +140,7 @@ public record PortableDefinitions(
 
     /** Whether it is a plain view or a SQL function that names no file. */
     static boolean isPlainSql(SqlStatement statement) {
-        return (statement.kind() == StatementKind.CREATE_VIEW || InlineFunctions.isDefinition(statement))
+        return (statement.kind() == StatementKind.CREATE_VIEW || statement.isSqlFunction())
                 && FileName.in(statement.tokens()).isEmpty();
     }
 

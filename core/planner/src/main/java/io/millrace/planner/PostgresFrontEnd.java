@@ -68,12 +68,12 @@ final class PostgresFrontEnd implements FrontEnd {
 
     @Override
     public void checkSyntax(SqlStatement statement) {
-        (statement.members().isEmpty() ? List.of(statement) : statement.members()).forEach(PostgresStatements::parse);
+        (statement.members().isEmpty() ? List.of(statement) : statement.members()).forEach(SqlStatement::syntax);
     }
 
     @Override
     public List<Operation> definition(SqlStatement statement) {
-        Statement syntax = PostgresStatements.parse(statement);
+        Statement syntax = statement.syntax();
         if (syntax instanceof Statement.CreateCatalog catalog) {
             return List.of(new CreateCatalogOperation(
                     catalog.name(),
@@ -94,9 +94,9 @@ final class PostgresFrontEnd implements FrontEnd {
 
     @Override
     public CreateTableOperation editable(SqlStatement statement) {
-        Statement.CreateTable table = (Statement.CreateTable) PostgresStatements.parse(statement);
+        Statement.CreateTable table = (Statement.CreateTable) statement.syntax();
         RowType inferred = environment.files().inferredColumns(statement).orElse(null);
-        DeclaredTable declared = PostgresStatements.placed(statement, () -> binder().table(table, inferred));
+        DeclaredTable declared = statement.placed(() -> binder().table(table, inferred));
         environment.functions().declareKernels(declared);
         return new CreateTableOperation(
                 identifier(table.path()),
@@ -107,7 +107,7 @@ final class PostgresFrontEnd implements FrontEnd {
 
     private Operation model(SqlStatement statement, Statement.CreateModel model) {
         Function<List<Statement.Column>, Schema> schema = columns -> Schema.newBuilder()
-                .fromRowDataType(DataTypes.of(PostgresStatements.placed(statement, () -> binder().row(columns))))
+                .fromRowDataType(DataTypes.of(statement.placed(() -> binder().row(columns))))
                 .build();
         return new CreateModelOperation(
                 identifier(model.path()),
@@ -191,7 +191,7 @@ final class PostgresFrontEnd implements FrontEnd {
 
     @Override
     public TableAsQuery.Insert createTable(SqlStatement statement) {
-        Statement.CreateAs syntax = (Statement.CreateAs) PostgresStatements.parse(statement);
+        Statement.CreateAs syntax = (Statement.CreateAs) statement.syntax();
         PostgresQuery query = bind(statement);
         CreateTableOperation create = new CreateTableOperation(
                 identifier(syntax.path()),
@@ -211,7 +211,7 @@ final class PostgresFrontEnd implements FrontEnd {
 
     @Override
     public ModifyOperation insert(SqlStatement statement) {
-        return bind(statement).insertInto(identifier(((Statement.Insert) PostgresStatements.parse(statement)).path()));
+        return bind(statement).insertInto(identifier(((Statement.Insert) statement.syntax()).path()));
     }
 
     @Override
@@ -227,9 +227,9 @@ final class PostgresFrontEnd implements FrontEnd {
 
     @Override
     public SqlResult show(SqlStatement statement) {
-        Statement syntax = PostgresStatements.parse(statement);
+        Statement syntax = statement.syntax();
         CatalogListing listing = new CatalogListing(environment);
-        return PostgresStatements.placed(statement, () -> {
+        return statement.placed(() -> {
             if (syntax instanceof Statement.Describe describe) {
                 return listing.columns(describe.at(), identifier(describe.path()));
             } else if (syntax instanceof Statement.ShowCreate show) {

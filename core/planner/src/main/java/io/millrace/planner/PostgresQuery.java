@@ -45,7 +45,7 @@ final class PostgresQuery {
     PostgresQuery(SqlStatement statement, FlinkCatalog.Session session) {
         FlinkCatalog catalog = FlinkCatalog.of(session);
         this.statement = statement;
-        this.syntax = (Statement.WithQuery) PostgresStatements.parse(statement);
+        this.syntax = (Statement.WithQuery) statement.syntax();
         this.session = session;
         this.resolved = catalog.resolved();
         try {
@@ -61,7 +61,7 @@ final class PostgresQuery {
         try {
             new Binder(FlinkCatalog.of(session), span -> cause -> cause)
                     .obstacles(syntax)
-                    .forEach(each -> first.addSuppressed(SqlError.of(statement.source(), each)));
+                    .forEach(each -> first.addSuppressed(SqlError.of(statement.source(), statement.dialect(), each)));
         } catch (RuntimeException | StackOverflowError e) {
             // Going on after an error is a courtesy. The first one stands.
         }
@@ -84,14 +84,13 @@ final class PostgresQuery {
     }
 
     BoundQuery bind(FlinkCatalog.Resolved names, PlanBuilder plan) {
-        return PostgresStatements.placed(
-                statement,
-                () -> new Binder(
-                                new FlinkCatalog(session, names, plan),
-                                span -> cause -> SqlError.of(
-                                        statement.source(),
-                                        span.error(String.valueOf(cause.getMessage()), cause.hint())))
-                        .bind(syntax));
+        return statement.placed(() -> new Binder(
+                        new FlinkCatalog(session, names, plan),
+                        span -> cause -> SqlError.of(
+                                statement.source(),
+                                statement.dialect(),
+                                span.error(String.valueOf(cause.getMessage()), cause.hint())))
+                .bind(syntax));
     }
 
     BoundQuery bind(PlanBuilder plan) {

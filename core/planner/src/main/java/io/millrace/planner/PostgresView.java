@@ -50,7 +50,7 @@ public final class PostgresView extends BoundOperation {
                 && !(catalogs.getCatalogOrError(name.getCatalogName()) instanceof GenericInMemoryCatalog)) {
             throw SqlError.in(
                     query.statement(),
-                    query.statement().definedPath().orElseThrow().last(),
+                    query.statement().nameToken(),
                     "Catalog '" + name.getCatalogName() + "' cannot store a view in PostgreSQL's dialect",
                     "Write CREATE TEMPORARY VIEW, or use Flink's dialect.");
         }
@@ -92,11 +92,10 @@ public final class PostgresView extends BoundOperation {
         return new Relation(bound.rows().node(), map(type().getFields(), field -> {
             int position = bound.type().getFieldIndex(field.getName());
             if (position < 0 || !Scalars.isSameType(bound.type().getTypeAt(position), field.getType())) {
-                throw SqlError.in(
-                        query.statement(),
-                        query.statement().tokens().get(0),
-                        "Column '" + field.getName() + "' of this view has changed since the view was created",
-                        "Create the view again.");
+                throw query.statement()
+                        .error(
+                                "Column '" + field.getName() + "' of this view has changed since the view was created",
+                                "Create the view again.");
             }
             return bound.rows().columns().get(position);
         }));

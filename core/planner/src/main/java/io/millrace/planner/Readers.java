@@ -2,9 +2,8 @@ package io.millrace.planner;
 
 import io.millrace.base.SearchPath;
 import io.millrace.planner.collect.CollectTableFactory;
-import io.millrace.planner.functions.InlineFunctions;
+import io.millrace.planner.postgres.lexer.Brackets;
 import io.millrace.planner.postgres.syntax.Statement;
-import io.millrace.planner.text.FunctionBodies;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
@@ -29,7 +28,7 @@ public final class Readers {
      * @throws SqlError if a client could not create a view of it
      */
     public static String of(String query, SearchPath path, ZoneId zone) {
-        String view = ClientDdl.parse("CREATE VIEW millrace_query AS " + query, SqlDialect.POSTGRES.asVariables())
+        String view = ClientDdl.of(ClientText.read("CREATE VIEW millrace_query AS " + query, SqlDialect.POSTGRES))
                 .definition();
         String schemas = path.schemas().stream()
                 .filter(ClientDdl.NAME.asMatchPredicate())
@@ -49,8 +48,8 @@ public final class Readers {
     /** Of a query that uses a function, so that planning it checks the function; empty unless that is in SQL and can be checked without its arguments. */
     public static Optional<String> calling(SqlStatement create) {
         SqlDialect dialect = create.dialect();
-        if (!InlineFunctions.isDefinition(create)
-                || FunctionBodies.parse(create)
+        if (!create.isSqlFunction()
+                || create.syntaxAs(Statement.CreateFunction.class)
                         .filter(Statement.CreateFunction::needsCaller)
                         .isPresent()) {
             return Optional.empty();
@@ -61,7 +60,12 @@ public final class Readers {
         String query = dialect == SqlDialect.POSTGRES
                 ? "SELECT checked FROM (VALUES (1)) AS " + name + " (checked)"
                 : "SELECT " + name + "("
-                        + String.join(", ", Collections.nCopies(InlineFunctions.parameterCount(create), "NULL"))
+                        + String.join(
+                                ", ",
+                                Collections.nCopies(
+                                        Brackets.splitDeclarations(create.placed(create.afterName()::inBrackets))
+                                                .size(),
+                                        "NULL"))
                         + ") IS NULL AS checked";
         return Optional.of(marked(dialect, collecting(dialect, query)));
     }

@@ -8,11 +8,10 @@ import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.functions.ChangelogFunction;
 import org.apache.flink.table.functions.ProcessTableFunction;
 import org.apache.flink.types.Row;
-import org.apache.flink.types.RowKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Numbers equal rows from 1, in a table that is partitioned by all its columns. Flink runs this class; the native engine has an operator
+ * Numbers equal rows from 1, in a table that is partitioned by all its columns. Flink's validator reads the signature, and the engine has an operator
  * for it. Stored plans contain its name: see {@code RowOrdinals.FUNCTION}.
  */
 @DataTypeHint("ROW<`" + RowOrdinalsFunction.COLUMN + "` BIGINT NOT NULL>")
@@ -21,11 +20,12 @@ public final class RowOrdinalsFunction extends ProcessTableFunction<Row> impleme
 
     static final String COLUMN = "$n";
 
-    /** The state of a row. Flink removes it when its field is null. */
+    /** The state of a row, which is a part of the signature in stored plans. */
     public static final class Copies {
         public @Nullable Long count;
     }
 
+    @SuppressWarnings("DoNotCallSuggester")
     public void eval(
             @StateHint(ttl = "0") Copies copies,
             @ArgumentHint({
@@ -35,13 +35,7 @@ public final class RowOrdinalsFunction extends ProcessTableFunction<Row> impleme
                         ArgumentTrait.REQUIRE_FULL_DELETE
                     })
                     Row input) {
-        long count = copies.count == null ? 0 : copies.count;
-        if (input.getKind() == RowKind.INSERT || input.getKind() == RowKind.UPDATE_AFTER) {
-            collect(Row.ofKind(RowKind.INSERT, ++count));
-        } else if (count > 0) {
-            collect(Row.ofKind(RowKind.DELETE, count--));
-        }
-        copies.count = count == 0 ? null : count;
+        throw new UnsupportedOperationException("Only the engine numbers rows");
     }
 
     @Override

@@ -75,9 +75,7 @@ final class ScriptCompiler {
             case INSERT, CREATE_TABLE_AS -> insert(statement);
             case STATEMENT_SET -> statement.members().forEach(this::member);
             case QUERY, EXPLAIN, SHOW, DESCRIBE ->
-                throw SqlError.in(
-                        statement,
-                        statement.tokens().get(0),
+                throw statement.error(
                         "A pipeline cannot display the rows of this statement",
                         "Run it with 'millrace sql', or write its rows to a table: INSERT INTO table SELECT ...");
             case OTHER -> throw unknown(statement);
@@ -87,11 +85,8 @@ final class ScriptCompiler {
 
     private void member(SqlStatement statement) {
         if (statement.kind() != StatementKind.INSERT) {
-            throw SqlError.in(
-                    statement,
-                    statement.tokens().get(0),
-                    "A statement set holds INSERT INTO statements only",
-                    "Move this statement before the set.");
+            throw statement.error(
+                    "A statement set holds INSERT INTO statements only", "Move this statement before the set.");
         }
         insert(statement);
     }

@@ -60,7 +60,7 @@ final class ScriptDefinitions {
         Map<Name, Definition> bound = new HashMap<>();
         definitions.needs(statement).forEach(use -> define(use, environment, bound));
         subject.map(Mention::name).ifPresent(name -> {
-            if (statement.tokens().get(0).is("CREATE")) {
+            if (statement.head().creates()) {
                 drop(name, environment);
             }
             own.add(name);

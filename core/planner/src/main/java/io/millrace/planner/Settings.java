@@ -15,6 +15,7 @@ import io.millrace.plan.changelog.KeyedChangelogs;
 import io.millrace.plan.postgres.JsonStrings;
 import io.millrace.planner.errors.ErrorTranslation;
 import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Option;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
@@ -62,20 +63,15 @@ final class Settings {
     }
 
     void set(SqlStatement statement) {
-        List<Token> tokens = statement.tokens();
-        boolean isAssignment = tokens.size() == 4
-                && tokens.get(1).kind() == Token.Kind.STRING
-                && tokens.get(2).is("=")
-                && tokens.get(3).kind() == Token.Kind.STRING;
-        if (!isAssignment) {
-            throw SqlError.in(
-                    statement,
-                    tokens.get(Math.min(1, tokens.size() - 1)),
-                    "SET needs a key and a value, both as strings",
-                    "Write SET 'key' = 'value';");
-        }
-        String key = tokens.get(1).value();
-        String value = tokens.get(3).value();
+        Option setting = statement
+                .setting()
+                .orElseThrow(() -> SqlError.in(
+                        statement,
+                        statement.afterName().current(),
+                        "SET needs a key and a value, both as strings",
+                        "Write SET 'key' = 'value';"));
+        String key = setting.key().value();
+        String value = setting.value().value();
         if (key.equals(SqlDialect.KEY) && !value.equalsIgnoreCase("default") && !value.equalsIgnoreCase("hive")) {
             // The statements were read in their dialect, and Flink gets them in its own.
             if (SqlDialect.named(value).isEmpty()) {
@@ -98,7 +94,7 @@ final class Settings {
             for (String key : List.copyOf(effective.keySet())) {
                 resetKey(key);
             }
-        } else if (tokens.size() == 2 && tokens.get(1).kind() == Token.Kind.STRING) {
+        } else if (tokens.size() == 2 && tokens.get(1).isString()) {
             resetKey(tokens.get(1).value());
         } else {
             throw SqlError.in(statement, tokens.get(1), "RESET takes one string or none", "Write RESET 'key';");

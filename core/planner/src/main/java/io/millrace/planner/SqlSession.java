@@ -13,6 +13,7 @@ import io.millrace.planner.logical.FlinkEnvironment;
 import io.millrace.planner.logical.OuterOrder;
 import io.millrace.planner.names.ProjectNames;
 import io.millrace.planner.names.SessionNames;
+import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.value.TableText;
 import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.planner.result.PlannedQuery;
@@ -231,7 +232,7 @@ public final class SqlSession {
             SqlStatement skipped = given.get(0);
             throw SqlError.in(
                     skipped,
-                    skipped.definedPath().orElseThrow().last(),
+                    skipped.nameToken(),
                     "'" + skipped.definedName().orElseThrow() + "' exists already, so there is nothing to run",
                     "To replace it, write CREATE OR REPLACE MATERIALIZED VIEW.");
         }
@@ -363,7 +364,7 @@ public final class SqlSession {
     private static Stream<String> columns(Names names, String text) {
         try {
             return names.columnsNamedBy(SqlLexer.tokens(text)).stream();
-        } catch (SqlLexer.UnclosedException e) {
+        } catch (Refusal e) {
             return Stream.of();
         }
     }

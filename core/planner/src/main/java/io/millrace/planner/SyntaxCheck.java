@@ -1,8 +1,6 @@
 package io.millrace.planner;
 
 import io.millrace.planner.functions.PythonStatement;
-import io.millrace.planner.postgres.syntax.TypeParser;
-import io.millrace.planner.text.FileSchema;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.StatementKind;
@@ -20,12 +18,7 @@ final class SyntaxCheck {
                 environment.reset(statement);
             } else if (statement.isPythonFunction()) {
                 var unused = PythonStatement.parse(statement);
-            } else if (TypeStatements.covers(statement)) {
-                if (statement.kind() == StatementKind.CREATE_TYPE) {
-                    var unused = PostgresStatements.placed(
-                            statement, () -> TypeParser.parse(FileSchema.tokensOf(statement)));
-                }
-            } else {
+            } else if (!statement.isAboutType() || statement.kind() == StatementKind.CREATE_TYPE) {
                 environment.frontEnd(statement).checkSyntax(statement);
             }
         }

@@ -14,6 +14,7 @@ import io.millrace.planner.collect.CollectTableFactory;
 import io.millrace.planner.logical.BoundOperation;
 import io.millrace.planner.logical.FlinkEnvironment;
 import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Option;
 import io.millrace.planner.result.MaintainedTables;
 import io.millrace.planner.tables.ServedCatalog;
 import io.millrace.planner.tables.TableDeclarations;
@@ -123,7 +124,10 @@ public final class TableAsQuery {
         } else if (connector != null && !connector.equals(Definitions.SERVED)) {
             throw SqlError.in(
                     statement,
-                    statement.optionValue(CONNECTOR).orElse(statement.tokens().get(0)),
+                    statement
+                            .findOption(CONNECTOR)
+                            .map(Option::value)
+                            .orElse(statement.tokens().get(0)),
                     "A materialized table is a served table, and cannot have connector '" + connector + "'",
                     "Remove the option, or write CREATE TABLE ... WITH (...) AS.");
         }

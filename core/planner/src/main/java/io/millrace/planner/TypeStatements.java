@@ -1,27 +1,20 @@
 package io.millrace.planner;
 
-import io.millrace.planner.postgres.syntax.TypeParser;
+import io.millrace.planner.postgres.syntax.Statement;
+import io.millrace.planner.postgres.syntax.TypeDefinition;
 import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.planner.text.Definitions;
-import io.millrace.planner.text.FileSchema;
-import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Runs the statements that create, alter and drop types. */
 public final class TypeStatements {
     private TypeStatements() {}
-
-    public static boolean covers(SqlStatement statement) {
-        return statement.dialect() == SqlDialect.POSTGRES
-                && StatementNames.subject(statement)
-                        .filter(subject -> subject.name().kind() == StatementNames.Kind.TYPE)
-                        .isPresent();
-    }
 
     /** @throws SqlError where the statement is wrong */
     public static UserTypes apply(UserTypes before, SqlStatement statement) {
@@ -30,31 +23,26 @@ public final class TypeStatements {
         boolean exists = before.byName().containsKey(name);
 
         if (statement.kind() == StatementKind.CREATE_TYPE && exists) {
-            if (statement.hasLeading("IF")) {
+            if (statement.head().isConditional()) {
                 return before;
             }
             throw subject.error("Type '" + name + "' is defined twice", "Keep one definition.");
         } else if (statement.kind() == StatementKind.DROP) {
-            if (!exists && !statement.hasLeading("IF")) {
+            if (!exists && !statement.head().isConditional()) {
                 throw subject.error("Type '" + name + "' does not exist", null);
             }
             return before.without(name);
         }
-        return PostgresStatements.placed(
-                statement, () -> before.with(TypeParser.parse(FileSchema.tokensOf(statement))));
+        TypeDefinition definition = ((Statement.DefineType) statement.syntax()).definition();
+        return statement.placed(() -> before.with(definition));
     }
 
     /** The types of a project, without those whose definitions have errors. */
     public static UserTypes of(Definitions definitions) {
-        return of(definitions.all().stream()
-                .filter(definition -> covers(definition.create()))
+        List<List<SqlStatement>> pending = definitions.all().stream()
+                .filter(definition -> definition.create().isAboutType())
                 .map(Definitions.Definition::statements)
-                .toList());
-    }
-
-    /** The same from the statements of each type. */
-    static UserTypes of(List<List<SqlStatement>> definitions) {
-        List<List<SqlStatement>> pending = new ArrayList<>(definitions);
+                .collect(Collectors.toCollection(ArrayList::new));
         UserTypes types = UserTypes.NONE;
         // A domain can precede its base type.
         for (int known = -1; known < types.byName().size(); ) {

@@ -8,7 +8,6 @@ import io.millrace.kafka.ServedFormat;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.tables.RetentionOption;
 import io.millrace.planner.text.Definitions.Definition;
-import io.millrace.planner.text.StatementNames;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -66,13 +65,12 @@ public final class RemoveDefaultRetention implements Migration {
             String name = table.place().name().text();
             Set<String> into = RetentionOption.isIn(table.create()) ? stating : own;
             if (!table.isServed()) {
-                String feed =
-                        StatementNames.option(table.create(), "log.topic").orElse(InternalTopics.FEED_PREFIX + name);
+                String feed = table.create().option("log.topic").orElse(InternalTopics.FEED_PREFIX + name);
                 existing.stream()
                         .filter(topic -> (topic + ".").startsWith(feed + "."))
                         .forEach(into::add);
             } else if (!running.catalog().writersOf(name).isEmpty()) {
-                into.add(StatementNames.option(table.create(), "topic").orElse(ServedFormat.topic(name)));
+                into.add(table.create().option("topic").orElse(ServedFormat.topic(name)));
             }
         }
         own.removeAll(stating);

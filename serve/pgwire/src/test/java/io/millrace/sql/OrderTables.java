@@ -1,7 +1,6 @@
 package io.millrace.sql;
 
 import io.millrace.plan.postgres.TextType;
-import io.millrace.planner.ProjectDefinitions;
 import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.Script;
@@ -140,7 +139,7 @@ final class OrderTables implements AutoCloseable {
         Relations() {
             Definitions all = new Definitions();
             all.add(Script.read(List.of(new SqlFile("schema", SCHEMA)), SqlDialect.POSTGRES.asVariables()), true);
-            this.definitions = new ProjectDefinitions(all, Set.of());
+            this.definitions = new ReadDefinitions(all, Set.of());
         }
 
         @Override

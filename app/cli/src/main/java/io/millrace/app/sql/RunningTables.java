@@ -5,8 +5,8 @@ import io.millrace.base.SearchPath;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.ClientDdl;
-import io.millrace.planner.names.Directive;
-import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Directive;
+import io.millrace.planner.postgres.syntax.Tokens;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.StatementKind;
@@ -19,7 +19,6 @@ import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -87,7 +86,7 @@ final class RunningTables {
             return true;
         }
         statement.definedName().ifPresent(ownNames::add);
-        if (Directive.of(statement).orElse(null) instanceof Directive.SetPath set) {
+        if (statement.directive().orElse(null) instanceof Directive.SetPath set) {
             searchPath = set.path();
         }
         boolean follows = SUBSCRIBE.matcher(text).lookingAt();
@@ -180,17 +179,12 @@ final class RunningTables {
 
     /** The first word, or that of the write after a WITH. */
     private static String verbOf(SqlStatement statement) {
-        Token first = statement.tokens().get(0);
-        int depth = 0;
-        for (Token word : first.is("WITH") ? statement.tokens() : List.<Token>of()) {
-            depth += word.is("(") ? 1 : word.is(")") ? -1 : 0;
-            if (depth == 0 && word.is("SELECT")) {
-                break;
-            } else if (depth == 0 && WRITES.stream().anyMatch(word::is)) {
-                return word.text().toUpperCase(Locale.ROOT);
-            }
-        }
-        return first.text().toUpperCase(Locale.ROOT);
+        Tokens in = statement.read();
+        var unused = in.until(Set.of("SELECT", "INSERT", "UPDATE", "DELETE"));
+        String word = in.peek().text().toUpperCase(Locale.ROOT);
+        return statement.head().verb().equals("WITH") && WRITES.contains(word)
+                ? word
+                : statement.head().verb();
     }
 
     /** Prints the rows, or else the command tag. */

@@ -88,7 +88,7 @@ public record RowIdentity(Kind kind, List<Integer> key, boolean hasTemporalFilte
 
     /** Without an upsert key a retraction finds its row by all values, so it has to be computed to the same values again. */
     private static void requireExactRetractions(SoundPlan sound, SqlStatement statement) {
-        Token name = statement.definedPath().orElseThrow().last();
+        Token name = statement.nameToken();
         for (PlanNode node : sound.plan().nodes()) {
             if (node.inputs().isEmpty() || sound.input(node, 0).isInsertOnly()) {
                 continue;

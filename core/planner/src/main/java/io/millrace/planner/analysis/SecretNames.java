@@ -2,7 +2,7 @@ package io.millrace.planner.analysis;
 
 import io.millrace.data.Secrets;
 import io.millrace.plan.json.PlanDocument;
-import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Option;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.StatementKind;
 import java.util.ArrayList;
@@ -64,19 +64,14 @@ public final class SecretNames {
         boolean isCatalog = statement.kind() == StatementKind.CREATE_CATALOG;
         Map<String, String> values = new HashMap<>(); // each is read once, since it may be rotated at any time
         UnaryOperator<String> read = reference -> values.computeIfAbsent(reference, Secrets::resolve);
-        List<Token> tokens = statement.tokens();
-        for (int i = 2; i < tokens.size(); i++) {
-            if (tokens.get(i - 2).kind() == Token.Kind.STRING
-                    && tokens.get(i - 1).is("=")
-                    && tokens.get(i).kind() == Token.Kind.STRING) {
-                String key = tokens.get(i - 2).value();
-                String written = tokens.get(i).value();
-                String value = isCatalog ? resolve(written, read) : written;
-                if (value.equals(written)) {
-                    literals.add(Map.entry(key, value));
-                } else if (!value.isEmpty()) {
-                    secrets.add(new CatalogOption(key, written, value));
-                }
+        for (Option option : statement.options()) {
+            String key = option.key().value();
+            String written = option.value().value();
+            String value = isCatalog ? resolve(written, read) : written;
+            if (value.equals(written)) {
+                literals.add(Map.entry(key, value));
+            } else if (!value.isEmpty()) {
+                secrets.add(new CatalogOption(key, written, value));
             }
         }
         return read;

@@ -63,7 +63,7 @@ final class VolatileValues {
                     .filter(Objects::nonNull)
                     .findFirst();
             if (function.isPresent()) {
-                Token name = statement.definedPath().orElseThrow().last();
+                Token name = statement.nameToken();
                 throw SqlError.in(
                         statement,
                         statement.identifier(function.get()).orElse(name),

@@ -74,7 +74,7 @@ final class PipelineLayout {
 
     private static boolean writesOnlyItsOwnTable(SqlStatement statement) {
         return List.of("connector", "topic", "alert", "properties.bootstrap.servers").stream()
-                .allMatch(key -> StatementNames.option(statement, key).isEmpty());
+                .allMatch(key -> statement.option(key).isEmpty());
     }
 
     private void start(SqlStatement statement) {

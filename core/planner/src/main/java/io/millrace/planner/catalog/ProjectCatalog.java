@@ -2,10 +2,10 @@ package io.millrace.planner.catalog;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.planner.ProjectDefinitions;
+import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.functions.FunctionFolder;
-import io.millrace.planner.names.Directive;
 import io.millrace.planner.names.ProjectNames;
+import io.millrace.planner.postgres.syntax.Directive;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.Definitions.Definition;
 import io.millrace.planner.text.EditableSyntax;
@@ -49,7 +49,7 @@ public final class ProjectCatalog {
     private final ProjectNames names;
     private final Definitions definitions = new Definitions();
     private final List<Pipeline> pipelines;
-    private @Nullable ProjectDefinitions forReads;
+    private @Nullable ReadDefinitions forReads;
     private final Map<String, Pipeline> byName = new HashMap<>();
 
     /** By the name of a table, those of the pipelines that fill it. */
@@ -172,15 +172,14 @@ public final class ProjectCatalog {
         return names;
     }
 
-    public synchronized ProjectDefinitions forReads() {
+    public synchronized ReadDefinitions forReads() {
         if (forReads == null) {
-            forReads = new ProjectDefinitions(
+            forReads = new ReadDefinitions(
                     definitions,
                     files.stream()
                             .flatMap(file -> file.statements().stream())
                             .filter(statement -> statement.kind() == StatementKind.SET
-                                    && statement.tokens().size() > 1
-                                    && !statement.tokens().get(1).value().equals(SqlDialect.KEY))
+                                    && statement.option(SqlDialect.KEY).isEmpty())
                             .map(SqlStatement::file)
                             .collect(Collectors.toSet()));
         }
@@ -194,7 +193,7 @@ public final class ProjectCatalog {
                 .filter(file -> file.error() == null)
                 .flatMap(file -> file.directives().stream())
                 .forEach(statement -> {
-                    if (Directive.of(statement).orElseThrow() instanceof Directive.ImportSchema schema) {
+                    if (statement.directive().orElseThrow() instanceof Directive.ImportSchema schema) {
                         found.put(statement, schema);
                     }
                 });
@@ -209,7 +208,7 @@ public final class ProjectCatalog {
                         .filter(statement -> options.runs(file)
                                 || !(EditableSyntax.isPlainTable(statement)
                                         || statement.kind() == StatementKind.CREATE_TYPE)))
-                .filter(statement -> statement.tokens().get(0).is("CREATE"))
+                .filter(statement -> statement.head().creates())
                 .flatMap(statement -> StatementNames.subject(statement).stream())
                 .map(Mention::name)
                 .collect(Collectors.toSet());

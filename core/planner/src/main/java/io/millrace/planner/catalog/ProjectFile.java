@@ -3,9 +3,8 @@ package io.millrace.planner.catalog;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.functions.FunctionFolder;
-import io.millrace.planner.names.Directive;
 import io.millrace.planner.names.ProjectNames;
-import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Directive;
 import io.millrace.planner.text.FileSchema;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlError;
@@ -48,6 +47,7 @@ public final class ProjectFile {
         this.script = script;
         this.error = error;
         this.written = written;
+        this.schema = written == null || script == null ? null : written.schema;
     }
 
     /**
@@ -65,7 +65,10 @@ public final class ProjectFile {
                         "Rename it so that it ends with " + ProjectFiles.ENDING + ", in lower case.",
                         null);
             }
-            return of(path, Script.read(List.of(source), variables));
+            FileSchema schema = FileSchema.read(source, variables);
+            ProjectFile file = of(path, new Script(List.of(source), variables, schema.statements()));
+            file.schema = schema;
+            return file;
         } catch (MillraceException e) {
             return new ProjectFile(path, source, null, e, null);
         }
@@ -73,7 +76,7 @@ public final class ProjectFile {
 
     /** @throws SqlError for a malformed {@link Directive} */
     static ProjectFile of(String path, Script script) {
-        script.statements().forEach(Directive::of);
+        script.statements().forEach(SqlStatement::directive);
         return new ProjectFile(path, script.files().get(0), script, null, null);
     }
 
@@ -84,7 +87,7 @@ public final class ProjectFile {
     /** Its statements that are a {@link Directive}, which the {@link #script} of a catalog's file lacks. */
     public List<SqlStatement> directives() {
         return asWritten().statements().stream()
-                .filter(statement -> Directive.of(statement).isPresent())
+                .filter(statement -> statement.directive().isPresent())
                 .toList();
     }
 
@@ -92,13 +95,13 @@ public final class ProjectFile {
     public Optional<String> optionAt(SqlStatement statement, String key) {
         Optional<String> value = Optional.empty();
         for (SqlStatement earlier : asWritten().statements()) {
-            List<Token> tokens = earlier.tokens();
-            boolean namesKey = tokens.size() > 1 && tokens.get(1).value().equals(key);
-            if (earlier.start() >= statement.start()) {
+            if (earlier.position().offset() >= statement.position().offset()) {
                 break;
-            } else if (earlier.kind() == StatementKind.SET && namesKey && tokens.size() == 4) {
-                value = Optional.of(tokens.get(3).value());
-            } else if (earlier.kind() == StatementKind.RESET && (namesKey || tokens.size() == 1)) {
+            } else if (earlier.setting().isPresent() && earlier.option(key).isPresent()) {
+                value = earlier.option(key);
+            } else if (earlier.kind() == StatementKind.RESET
+                    && (earlier.tokens().size() == 1
+                            || earlier.tokens().get(1).value().equals(key))) {
                 value = Optional.empty();
             }
         }

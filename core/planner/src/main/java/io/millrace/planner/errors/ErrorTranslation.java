@@ -84,7 +84,7 @@ public final class ErrorTranslation {
             return error(
                     passing.code(),
                     statement,
-                    statement.position(target(statement)),
+                    statement.position(statement.nameToken()),
                     String.valueOf(passing.getMessage()),
                     passing.hint(),
                     passing);
@@ -99,7 +99,7 @@ public final class ErrorTranslation {
     private SqlError refused(PlanningException refusal, SqlStatement statement) {
         String reason = String.valueOf(refusal.getMessage());
         Optional<Token> place = refusal.clause() == PlanningException.Clause.INSERT
-                ? Optional.of(target(statement))
+                ? Optional.of(statement.nameToken())
                 : refusal.column().flatMap(statement::identifier);
         return place.map(token -> at(statement, token, reason, refusal.hint(), refusal))
                 .orElseGet(() -> new QueryText(statement, declarations.values())
@@ -130,14 +130,14 @@ public final class ErrorTranslation {
                 String reason = "The query does not fit table '" + lastPart(types.group(1)) + "': "
                         + withoutStop(types.group(2));
                 String hint = "The query returns " + types.group(3) + "; the table expects " + types.group(4) + ".";
-                return Optional.of(at(statement, target(statement), reason, hint, failure));
+                return Optional.of(at(statement, statement.nameToken(), reason, hint, failure));
             }
             Matcher noTarget = NO_TARGET.matcher(message);
             if (noTarget.matches()) {
                 String name = lastPart(noTarget.group(1)).replace("`", "");
                 return Optional.of(at(
                         statement,
-                        target(statement),
+                        statement.nameToken(),
                         "Table '" + name + "' does not exist",
                         NearestName.sentence(name, names.tables()),
                         failure));
@@ -218,14 +218,6 @@ public final class ErrorTranslation {
             Throwable failure) {
         String words = hint == null || hint.isBlank() || PlannerErrors.isInternal(hint) ? null : hint.strip();
         return new SqlError(code, statement.file(), position, reason, words, failure);
-    }
-
-    private static Token target(SqlStatement statement) {
-        return statement
-                .definedPath()
-                .or(() -> statement.pathAfter("INTO"))
-                .map(SqlStatement.Path::last)
-                .orElse(statement.tokens().get(0));
     }
 
     static String lastPart(String identifier) {

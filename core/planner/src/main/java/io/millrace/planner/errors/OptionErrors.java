@@ -4,6 +4,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
 import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Option;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
@@ -140,7 +141,7 @@ final class OptionErrors {
                     + identifier + "'";
             for (String key : List.of("connector", "provider", "format", "value.format", "key.format")) {
                 boolean fits = isFormat == key.toLowerCase(Locale.ROOT).endsWith("format");
-                Optional<Token> value = fits ? declaration.optionValue(key) : Optional.empty();
+                Optional<Token> value = fits ? declaration.findOption(key).map(Option::value) : Optional.empty();
                 if (value.isPresent() && value.get().value().equals(identifier)) {
                     return error(declaration, value.get(), reason, hint);
                 }
@@ -151,12 +152,13 @@ final class OptionErrors {
         private SqlError badValue(String value, String key, String deepest) {
             String hint = deepest.contains("Expected one of") ? ErrorTranslation.allowedValues(deepest) : null;
             String reason = "'" + value + "' is not a valid value for option '" + key + "'";
-            Optional<Token> hinted = statement.optionValue(key);
+            Optional<Token> hinted = statement.findOption(key).map(Option::value);
             if (hinted.isPresent()) {
                 return error(statement, hinted.get(), reason, hint);
             }
             return declaration
-                    .optionValue(key)
+                    .findOption(key)
+                    .map(Option::value)
                     .map(token -> error(declaration, token, reason, hint))
                     .orElseGet(() -> tableError(reason, hint));
         }
@@ -181,7 +183,7 @@ final class OptionErrors {
             String hint = end < 0 ? hintOfConnector() : oneLine.substring(end + 2) + ".";
             Matcher quoted = Pattern.compile("'([^']+)'").matcher(reason);
             while (quoted.find()) {
-                Optional<Token> key = declaration.optionKey(quoted.group(1));
+                Optional<Token> key = declaration.findOption(quoted.group(1)).map(Option::key);
                 if (key.isPresent()) {
                     return error(declaration, key.get(), subject + ": " + reason, hint);
                 }
@@ -199,12 +201,13 @@ final class OptionErrors {
         }
 
         private SqlError keyError(String key, String reason, String hint) {
-            Optional<Token> hinted = statement.optionKey(key);
+            Optional<Token> hinted = statement.findOption(key).map(Option::key);
             if (hinted.isPresent()) {
                 return error(statement, hinted.get(), reason, hint);
             }
             return declaration
-                    .optionKey(key)
+                    .findOption(key)
+                    .map(Option::key)
                     .map(token -> error(declaration, token, reason, hint))
                     .orElseGet(() -> tableError(reason, hint));
         }

@@ -162,9 +162,9 @@ public final class FunctionFolder {
                 SourceText source = new SourceText(
                         file,
                         text,
-                        List.of(new SourceText.Replacement(part.start("name"), part.end(), 0, text.length())));
-                statements.add(attachTo(
-                        new SqlStatement(StatementKind.CREATE_FUNCTION, source, SqlLexer.tokens(text, 0), List.of())));
+                        List.of(new SourceText.Replacement(part.start("name"), part.end(), 0, text.length())),
+                        null);
+                statements.add(attachTo(new SqlStatement(SqlDialect.FLINK, source, SqlLexer.tokens(text), List.of())));
             }
             isDeclared = name == null && (isDeclared || part.group("decorator") != null);
         }
@@ -181,14 +181,14 @@ public final class FunctionFolder {
 
     synchronized SqlStatement attachTo(SqlStatement statement) {
         if (statement.kind() != StatementKind.CREATE_FUNCTION
-                || InlineFunctions.isDefinition(statement)
+                || statement.isSqlFunction()
                 || statement.literalsAfter("AS").isEmpty()) {
             return statement;
         }
         String target = statement.literalsAfter("AS").get(0);
         if (statement.isPythonFunction()) {
-            return statement.using(wholeFolder(
-                    PythonStatement.isInline(statement) ? target : "import " + target.replaceFirst("\\..*", "")));
+            return statement.using(
+                    wholeFolder(statement.afterName().is("(") ? target : "import " + target.replaceFirst("\\..*", "")));
         }
         SourceFiles sources = closure(JAVA, target.replaceAll(".*\\.|\\$.*", ""));
         return sources.files().isEmpty() && sources.problem() == null ? statement : statement.using(sources);

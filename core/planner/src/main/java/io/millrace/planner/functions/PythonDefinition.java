@@ -124,7 +124,7 @@ record PythonDefinition(PythonFunction function, PythonStatement.Signature signa
             return new SqlError(
                     error.code(),
                     statement.file(),
-                    statement.position(statement.definedPath().orElseThrow().last()),
+                    statement.position(statement.nameToken()),
                     "Function '" + statement.definedName().orElseThrow() + "' cannot be used: " + error.reason(),
                     error.hint(),
                     null);

@@ -1,7 +1,9 @@
 package io.millrace.planner.functions;
 
+import io.millrace.planner.postgres.lexer.Brackets;
 import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Tokens;
 import io.millrace.planner.postgres.syntax.TypeName;
 import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.planner.text.SqlDialect;
@@ -10,8 +12,7 @@ import io.millrace.planner.text.SqlStatement;
 import io.millrace.python.ArrowTypes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import java.util.Set;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
@@ -27,11 +28,10 @@ import org.jspecify.annotations.Nullable;
 public record PythonStatement(Token target, @Nullable Signature signature, boolean isStrict) {
     private static final String FORM =
             "Write CREATE FUNCTION name(parameter type, …) RETURNS type LANGUAGE python AS $$ code $$.";
-    private static final List<String> STRICT = List.of("STRICT", "RETURNS NULL ON NULL INPUT");
 
-    /** Results are recorded whatever a function claims, so its volatility makes no difference. */
-    private static final List<String> NEUTRAL =
-            List.of("LANGUAGE PYTHON", "CALLED ON NULL INPUT", "IMMUTABLE", "STABLE", "VOLATILE", "PARALLEL SAFE");
+    /** The words that can follow the type of the result. */
+    private static final Set<String> CLAUSES =
+            Set.of("AS", "STRICT", "RETURNS", "LANGUAGE", "CALLED", "IMMUTABLE", "STABLE", "VOLATILE", "PARALLEL");
 
     /** @param result for a table function, the type of its rows */
     public record Signature(List<RowType.RowField> parameters, LogicalType result, boolean isTable) {
@@ -41,14 +41,9 @@ public record PythonStatement(Token target, @Nullable Signature signature, boole
         }
     }
 
-    static boolean isInline(SqlStatement statement) {
-        int open = InlineFunctions.open(statement);
-        return open < statement.tokens().size() && statement.tokens().get(open).is("(");
-    }
-
     /** @throws SqlError at what is wrong */
     public static PythonStatement parse(SqlStatement statement) {
-        return new Parser(statement).parse();
+        return statement.placed(new Parser(statement)::parse);
     }
 
     /** @throws IllegalArgumentException if it is not a type that a function can have */
@@ -65,73 +60,70 @@ public record PythonStatement(Token target, @Nullable Signature signature, boole
 
     private static final class Parser {
         private final SqlStatement statement;
-        private final List<Token> tokens;
-        private int at;
+        private final Tokens in;
 
         Parser(SqlStatement statement) {
             this.statement = statement;
-            this.tokens = statement.tokens();
-            this.at = InlineFunctions.open(statement);
+            this.in = statement.afterName();
         }
 
         PythonStatement parse() {
-            Signature signature = isInline(statement) ? signature() : null;
+            Signature signature = in.is("(") ? signature() : null;
             Token target = null;
             boolean isStrict = false;
-            while (at < tokens.size() || target == null) {
-                if (target == null && take("AS")) {
-                    require(at < tokens.size() && tokens.get(at).kind() == Token.Kind.STRING, "A string");
-                    target = tokens.get(at++);
-                } else if (STRICT.stream().anyMatch(this::take)) {
+            while (!in.isAtEnd() || target == null) {
+                if (target == null && in.accept("AS")) {
+                    require(in.peek().isString(), "a string");
+                    target = in.take();
+                } else if (in.accept("STRICT") || in.accept("RETURNS", "NULL", "ON", "NULL", "INPUT")) {
                     isStrict = true;
+                } else if (in.accept("LANGUAGE")) {
+                    require(in.peek().value().equalsIgnoreCase("python"), "python");
+                    var unused = in.take();
                 } else {
-                    require(NEUTRAL.stream().anyMatch(this::take), target == null ? "AS" : "The end of the statement");
+                    // Results are recorded whatever a function claims, so its volatility makes no difference.
+                    require(
+                            in.acceptAny("IMMUTABLE", "STABLE", "VOLATILE")
+                                    || in.accept("PARALLEL", "SAFE")
+                                    || in.accept("CALLED", "ON", "NULL", "INPUT"),
+                            target == null ? "AS" : "the end of the statement");
                 }
             }
             if (signature == null && !target.value().matches("(?U)\\w+(\\.\\w+)+")) {
-                throw SqlError.in(
-                        statement,
-                        target,
-                        "'" + target.value() + "' is not of the form module.function",
-                        "The name of a Python file can have only letters, digits and underscores.");
+                throw target.at()
+                        .error(
+                                "'" + target.value() + "' is not of the form module.function",
+                                "The name of a Python file can have only letters, digits and underscores.");
             }
             return new PythonStatement(target, signature, isStrict);
         }
 
         private Signature signature() {
             List<RowType.RowField> parameters = fields();
-            require(take("RETURNS"), "RETURNS");
-            if (take("TABLE")) {
-                List<RowType.RowField> columns = fields();
-                require(!columns.isEmpty(), "A column");
-                return new Signature(parameters, new RowType(columns), true);
+            require(in.accept("RETURNS"), "RETURNS");
+            if (in.accept("TABLE")) {
+                require(in.is("(") && !in.is("(", ")"), "a list of columns");
+                return new Signature(parameters, new RowType(fields()), true);
             }
-            boolean isSet = take("SETOF");
-            int start = at;
-            while (at < tokens.size()
-                    && !is("AS")
-                    && Stream.concat(STRICT.stream(), NEUTRAL.stream()).noneMatch(this::is)) {
-                at++;
-            }
-            require(at > start, "A type");
-            LogicalType result = typeOf(tokens.subList(start, at));
-            return isSet ? Signature.setOf(parameters, result) : new Signature(parameters, result, false);
+            boolean isSet = in.accept("SETOF");
+            List<Token> type = in.until(CLAUSES);
+            require(!type.isEmpty(), "a type");
+            return isSet ? Signature.setOf(parameters, typeOf(type)) : new Signature(parameters, typeOf(type), false);
         }
 
         private List<RowType.RowField> fields() {
-            int close = InlineFunctions.close(tokens, at);
-            require(is("(") && close < tokens.size(), "A list in parentheses");
+            Token open = in.peek();
             List<RowType.RowField> fields = new ArrayList<>();
-            for (List<Token> part : InlineFunctions.split(tokens.subList(at + 1, close), true)) {
-                require(!part.isEmpty(), "A list of names and types");
+            for (List<Token> part : Brackets.splitDeclarations(in.inBrackets())) {
+                if (part.isEmpty()) {
+                    throw open.at().error("A list of names and types is expected here", FORM);
+                }
                 RowType.RowField field = field(part, fields.size());
                 if (fields.stream().anyMatch(other -> other.getName().equals(field.getName()))) {
-                    throw SqlError.in(
-                            statement, part.get(0), "The name '" + field.getName() + "' is used twice", "Rename one.");
+                    throw part.get(0).at().error("The name '" + field.getName() + "' is used twice", "Rename one.");
                 }
                 fields.add(field);
             }
-            at = close + 1;
             return fields;
         }
 
@@ -148,7 +140,7 @@ public record PythonStatement(Token target, @Nullable Signature signature, boole
 
         private LogicalType typeOf(List<Token> name) {
             try {
-                return type(InlineFunctions.text(statement, name), statement.dialect());
+                return type(statement.text(name), statement.dialect());
             } catch (IllegalArgumentException e) {
                 throw SqlError.in(
                         statement,
@@ -158,23 +150,9 @@ public record PythonStatement(Token target, @Nullable Signature signature, boole
             }
         }
 
-        private boolean is(String phrase) {
-            String[] words = phrase.split(" ", -1);
-            return at + words.length <= tokens.size()
-                    && IntStream.range(0, words.length)
-                            .allMatch(i -> tokens.get(at + i).value().equalsIgnoreCase(words[i]));
-        }
-
-        private boolean take(String phrase) {
-            boolean matches = is(phrase);
-            at += matches ? phrase.split(" ", -1).length : 0;
-            return matches;
-        }
-
         private void require(boolean isThere, String what) {
             if (!isThere) {
-                throw SqlError.in(
-                        statement, tokens.get(Math.min(at, tokens.size() - 1)), what + " is expected here", FORM);
+                throw in.unexpected(what, FORM);
             }
         }
     }

@@ -41,7 +41,7 @@ public final class SourceFunctions {
     }
 
     static SqlError error(SqlStatement definition, String reason, @Nullable String hint) {
-        Token name = definition.definedPath().orElseThrow().last();
+        Token name = definition.nameToken();
         return SqlError.in(definition, name, "Function '" + name.value() + "' cannot be used. " + reason, hint);
     }
 
@@ -57,16 +57,13 @@ public final class SourceFunctions {
     public boolean definePython(SqlStatement statement) {
         if (!statement.isPythonFunction()) {
             return statement.kind() == StatementKind.DROP
-                    && statement.hasLeading("FUNCTION")
-                    && statement
-                            .pathAfter("FUNCTION")
-                            .map(path -> dropPython(path.last().value()))
-                            .orElse(false);
+                    && statement.head().noun().equals("FUNCTION")
+                    && dropPython(statement.nameToken().value());
         }
         var unused = PythonStatement.parse(statement);
         String name = statement.definedName().orElseThrow().toLowerCase(Locale.ROOT);
-        if (python.containsKey(name) && !statement.hasLeading("REPLACE")) {
-            if (statement.hasLeading("IF")) {
+        if (python.containsKey(name) && !statement.head().has("REPLACE")) {
+            if (statement.head().isConditional()) {
                 return true;
             }
             throw error(statement, "It is defined twice", "Functions cannot be overloaded: give each its own name.");

@@ -4,24 +4,24 @@ import io.millrace.base.SearchPath;
 import io.millrace.data.NearestName;
 import io.millrace.plan.spec.KafkaDefaults;
 import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Directive;
+import io.millrace.planner.postgres.syntax.Option;
 import io.millrace.planner.postgres.syntax.PrivilegeStatement;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.StatementEdits;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
 import io.millrace.planner.text.StatementNames.Name;
 import io.millrace.planner.text.StatementNames.Written;
-import io.millrace.planner.text.TokenReplacements;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -60,7 +60,7 @@ public record ProjectNames(
                 new TreeSet<>(schemas), new TreeMap<>(servers), new HashSet<>(defined), templatesIn(files));
         files.stream()
                 .flatMap(List::stream)
-                .flatMap(statement -> Directive.of(statement).stream())
+                .flatMap(statement -> statement.directive().stream())
                 .forEach(directive -> {
                     if (directive instanceof Directive.CreateSchema schema) {
                         all.schemas.add(schema.name());
@@ -98,16 +98,12 @@ public record ProjectNames(
     private void addDefined(List<SqlStatement> file, SearchPath initial) {
         SearchPath path = initial;
         for (SqlStatement statement : file) {
-            path = Directive.of(statement).orElse(null) instanceof Directive.SetPath set ? set.path() : path;
+            path = statement.directive().orElse(null) instanceof Directive.SetPath set ? set.path() : path;
             Written subject = StatementNames.writtenSubject(statement).orElse(null);
-            if (subject != null && creates(statement)) {
+            if (subject != null && statement.head().creates()) {
                 created(subject, path).ifPresent(name -> defined.add(Name.of(subject.kind(), name)));
             }
         }
-    }
-
-    private static boolean creates(SqlStatement statement) {
-        return statement.tokens().get(0).is("CREATE");
     }
 
     private Optional<String> created(Written subject, SearchPath path) {
@@ -128,19 +124,18 @@ public record ProjectNames(
      * @throws SqlError for an unknown schema or server
      */
     public Script resolve(Script script) {
-        List<SqlStatement> kept = new ArrayList<>();
-        TokenReplacements edits = new TokenReplacements();
+        List<SqlStatement> resolved = new ArrayList<>();
         SearchPath path = SearchPath.DEFAULT;
         boolean hasDatabases = false;
         boolean isInProject = true;
         for (SqlStatement statement : script.statements()) {
-            Directive directive = Directive.of(statement).orElse(null);
+            Directive directive = statement.directive().orElse(null);
             if (directive != null) {
                 check(directive, statement);
                 path = directive instanceof Directive.SetPath set ? set.path() : path;
                 continue;
             }
-            kept.add(statement);
+            StatementEdits edits = new StatementEdits(statement);
             hasDatabases |= statement.kind() == StatementKind.CREATE_DATABASE;
             isInProject &= !Definitions.leavesDefaultDatabase(statement);
             if (isInProject) {
@@ -150,8 +145,9 @@ public record ProjectNames(
                 replaceNames(statement, path, edits);
             }
             completeOptions(statement, path, script.variables(), edits);
+            resolved.add(edits.result());
         }
-        List<SqlStatement> resolved = kept.stream().map(edits::applyTo).toList();
+
         return resolved.equals(script.statements()) ? script : new Script(script.files(), script.variables(), resolved);
     }
 
@@ -161,46 +157,44 @@ public record ProjectNames(
     }
 
     SqlStatement resolve(SqlStatement statement, SearchPath path, Map<String, String> variables) {
-        TokenReplacements edits = new TokenReplacements();
+        StatementEdits edits = new StatementEdits(statement);
         replaceNames(statement, path, edits);
         completeOptions(statement, path, variables, edits);
-        return edits.applyTo(statement);
+        return edits.result();
     }
 
-    /** The text of a statement's source, with the schema before each name that this search path finds in one. */
-    public String qualify(SqlStatement statement, SearchPath path) {
+    /** A statement with the schema before each name that this search path finds in one. */
+    public SqlStatement qualify(SqlStatement statement, SearchPath path) {
         requireSchema(statement, path);
-        NavigableMap<Integer, String> prefixes = new TreeMap<>();
+        StatementEdits edits = new StatementEdits(statement);
         meanings(statement, path).forEach((written, name) -> {
             if (written.path().size() == 1) {
-                prefixes.put(
-                        written.first().start(),
-                        statement.dialect().quoted(name.substring(0, name.indexOf('.'))) + ".");
+                edits.replace(
+                        written.first().at(),
+                        statement.dialect().quoted(name.substring(0, name.indexOf('.'))) + "."
+                                + statement.text(List.of(written.first())));
             }
         });
-        StringBuilder text = new StringBuilder(statement.source().text());
-        prefixes.descendingMap().forEach(text::insert);
-        return text.toString();
+        return edits.result();
     }
 
     void check(Directive directive, SqlStatement statement) {
-        Token first = statement.tokens().get(0);
         if (directive instanceof Directive.DropSchema) {
-            throw SqlError.in(statement, first, "A schema cannot be dropped here", "Remove its CREATE SCHEMA.");
+            throw statement.error("A schema cannot be dropped here", "Remove its CREATE SCHEMA.");
 
         } else if (directive instanceof Directive.Privileges privileges
                 && privileges.statement() instanceof PrivilegeStatement.DropRole) {
-            throw SqlError.in(
-                    statement,
-                    first,
-                    "A role cannot be dropped here",
-                    "Remove its CREATE ROLE, and the statements that name it.");
+            throw statement.error(
+                    "A role cannot be dropped here", "Remove its CREATE ROLE, and the statements that name it.");
         } else if (directive instanceof Directive.SetPath set
                 && set.path().existing(schemas).isEmpty()) {
-            throw noSchema(statement, first, set.path().schemas().get(0));
+            throw noSchema(
+                    statement, statement.nameToken(), set.path().schemas().get(0));
         } else if (directive instanceof Directive.ImportSchema imported) {
-            var unused =
-                    server(statement, statement.identifier(imported.server()).orElse(first), imported.server());
+            var unused = server(
+                    statement,
+                    statement.identifier(imported.server()).orElse(statement.nameToken()),
+                    imported.server());
         } else if (directive instanceof Directive.CreateServer server
                 && !server.options().equals(servers.get(server.name()))) {
             throw SqlError.in(
@@ -214,7 +208,7 @@ public record ProjectNames(
     private void requireSchema(SqlStatement statement, SearchPath path) {
         Written subject = StatementNames.writtenSubject(statement).orElse(null);
         if (subject != null
-                && creates(statement)
+                && statement.head().creates()
                 && subject.path().size() <= 2
                 && !subject.path().get(0).equals("default_database")
                 && created(subject, path).isEmpty()) {
@@ -231,12 +225,10 @@ public record ProjectNames(
                 NearestName.hint(name, schemas, "Create it with CREATE SCHEMA " + name + "."));
     }
 
-    private void replaceNames(SqlStatement statement, SearchPath path, TokenReplacements edits) {
+    private void replaceNames(SqlStatement statement, SearchPath path, StatementEdits edits) {
         meanings(statement, path)
                 .forEach((written, name) -> edits.replace(
-                        statement,
-                        written.first(),
-                        written.last(),
+                        written.first().at().to(written.last().at()),
                         statement.dialect().quoted(name)));
     }
 
@@ -255,7 +247,7 @@ public record ProjectNames(
             }
         }
         if (subject != null) {
-            Optional<String> name = creates(statement) ? created(subject, path) : lookUp(subject, path);
+            Optional<String> name = statement.head().creates() ? created(subject, path) : lookUp(subject, path);
             name.or(() -> path.resolve(subject.path(), schemas, any -> true)).ifPresent(found -> {
                 meanings.put(subject, found);
                 newName(statement)
@@ -287,28 +279,24 @@ public record ProjectNames(
 
     /** Adds the options of a table's server, and the defaults. Its own options take precedence. */
     private void completeOptions(
-            SqlStatement statement, SearchPath path, Map<String, String> variables, TokenReplacements edits) {
+            SqlStatement statement, SearchPath path, Map<String, String> variables, StatementEdits edits) {
         List<Token> head = switch (statement.kind()) {
             case CREATE_TABLE -> statement.tokens();
             case CREATE_TABLE_AS ->
                 statement.tokens().stream().takeWhile(token -> !token.is("AS")).toList();
             default -> List.of();
         };
-        Map<String, String> options = new HashMap<>();
-        Map<String, Integer> places = new HashMap<>();
-        for (int at = 0; at + 2 < head.size(); at++) {
-            if (head.get(at).kind() == Token.Kind.STRING
-                    && head.get(at + 1).is("=")
-                    && head.get(at + 2).kind() == Token.Kind.STRING) {
-                options.put(head.get(at).value(), head.get(at + 2).value());
-                places.put(head.get(at).value(), at);
-            }
-        }
-        Integer key = places.getOrDefault(CONNECTOR, places.get(SERVER));
-        if (key == null) {
+        List<Option> written = Option.in(head);
+        Map<String, String> options = Option.toMap(written);
+        String key = options.containsKey(CONNECTOR) ? CONNECTOR : SERVER;
+        Option origin = written.stream()
+                .filter(option -> option.key().value().equals(key))
+                .reduce((earlier, last) -> last)
+                .orElse(null);
+        if (origin == null) {
             return;
         }
-        Token value = head.get(key + 2);
+        Token value = origin.value();
         boolean hasServer = !options.containsKey(CONNECTOR);
         Map<String, String> added = new LinkedHashMap<>(hasServer ? server(statement, value, value.value()) : Map.of());
         added.keySet().removeAll(options.keySet());
@@ -322,9 +310,9 @@ public record ProjectNames(
                 .map(option -> Token.literal(option.getKey()) + " = " + Token.literal(option.getValue()))
                 .collect(Collectors.joining(", "));
         if (hasServer) {
-            edits.replace(statement, head.get(key), value, text);
+            edits.replace(origin.key().at().to(value.at()), text);
         } else if (!added.isEmpty()) {
-            edits.replace(statement, value, value, Token.literal(value.value()) + ", " + text);
+            edits.replace(value.at(), Token.literal(value.value()) + ", " + text);
         }
     }
 
@@ -340,8 +328,8 @@ public record ProjectNames(
     /** Where the file of a resolved table could name its topic, if that is the table's name by default. */
     public static OptionalInt placeOfDefaultTopic(Definitions.Definition table) {
         SqlStatement create = table.create();
-        Token connector = create.optionValue(CONNECTOR).orElse(null);
-        Token topic = create.optionValue(KafkaDefaults.TOPIC).orElse(null);
+        Token connector = create.findOption(CONNECTOR).map(Option::value).orElse(null);
+        Token topic = create.findOption(KafkaDefaults.TOPIC).map(Option::value).orElse(null);
         return connector != null
                         && topic != null
                         && topic.value().equals(table.place().name().text())

@@ -1,7 +1,7 @@
 package io.millrace.planner.names;
 
 import io.millrace.base.SearchPath;
-import io.millrace.planner.text.SqlError;
+import io.millrace.planner.postgres.syntax.Directive;
 import io.millrace.planner.text.SqlStatement;
 import java.util.List;
 import java.util.Map;
@@ -19,17 +19,13 @@ public final class SessionNames {
 
     /** Runs a statement if it is a {@link Directive}; returns whether it is one. */
     public boolean run(SqlStatement statement) {
-        Directive directive = Directive.of(statement).orElse(null);
+        Directive directive = statement.directive().orElse(null);
         if (directive instanceof Directive.Privileges) {
-            throw SqlError.in(
-                    statement,
-                    statement.tokens().get(0),
+            throw statement.error(
                     "Privileges cannot be changed here",
                     "Write this statement into a file of the project, or send it to the SQL port.");
         } else if (directive instanceof Directive.ImportSchema || directive instanceof Directive.Policy) {
-            throw SqlError.in(
-                    statement,
-                    statement.tokens().get(0),
+            throw statement.error(
                     directive instanceof Directive.Policy
                             ? "Row-level security cannot be changed here"
                             : "A schema cannot be imported here",

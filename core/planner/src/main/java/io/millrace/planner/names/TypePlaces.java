@@ -44,7 +44,7 @@ public final class TypePlaces {
 
     private boolean isType(int at, Deque<Integer> open) {
         if (is(at - 1, "::", "RETURNS", "COLLATE")
-                || (at + 1 < tokens.size() && tokens.get(at + 1).kind() == Token.Kind.STRING)) {
+                || (at + 1 < tokens.size() && tokens.get(at + 1).isString())) {
             return true;
         } else if (is(at - 1, "AS")) {
             return open.isEmpty() ? statement.kind() == StatementKind.CREATE_TYPE : is(open.element() - 1, "CAST");

@@ -2,10 +2,14 @@ package io.millrace.planner.tables;
 
 import io.millrace.data.MillraceException;
 import io.millrace.plan.InferredTable;
+import io.millrace.planner.postgres.lexer.Brackets;
 import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Option;
+import io.millrace.planner.postgres.syntax.Tokens;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.StatementEdits;
 import io.millrace.planner.text.StatementKind;
 import java.util.HashMap;
 import java.util.List;
@@ -17,44 +21,28 @@ public final class ColumnlessTable {
     private final SqlStatement statement;
     private final Token name;
 
-    /** The parenthesis before the watermark or key; the name where there is none. */
-    private final Token opening;
+    private final Map<String, String> options;
 
-    private final Map<String, String> options = new HashMap<>();
-
-    private ColumnlessTable(SqlStatement statement, Token name, Token opening) {
+    private ColumnlessTable(SqlStatement statement) {
         this.statement = statement;
-        this.name = name;
-        this.opening = opening;
+        this.name = statement.nameToken();
+        this.options = Option.toMap(statement.options());
     }
 
     public static Optional<ColumnlessTable> of(SqlStatement statement) {
-        Token name = statement.kind() != StatementKind.CREATE_TABLE
-                ? null
-                : statement.pathAfter("TABLE").map(SqlStatement.Path::last).orElse(null);
         List<Token> tokens = statement.tokens();
-        if (name == null || tokens.stream().anyMatch(token -> token.is("LIKE"))) {
+        if (statement.kind() != StatementKind.CREATE_TABLE
+                || statement.definedName().isEmpty()
+                || tokens.stream().anyMatch(token -> token.is("LIKE"))) {
             return Optional.empty();
         }
-        int at = tokens.indexOf(name) + 1;
-        boolean hasList = at < tokens.size() && tokens.get(at).is("(");
-        ColumnlessTable table = new ColumnlessTable(statement, name, hasList ? tokens.get(at) : name);
-        for (int depth = 0; hasList && at + 1 < tokens.size(); at++) {
-            Token token = tokens.get(at);
-            depth += token.is("(") ? 1 : token.is(")") ? -1 : 0;
-            Token next = tokens.get(at + 1);
-            boolean startsElement = depth == 1 && (token.equals(table.opening) || token.is(","));
-            if (startsElement && !next.is("WATERMARK") && !next.is("PRIMARY")) {
-                return Optional.empty();
-            }
-            hasList = depth > 0;
-        }
-        for (; at + 2 < tokens.size(); at++) {
-            if (tokens.get(at).kind() == Token.Kind.STRING && tokens.get(at + 1).is("=")) {
-                table.options.put(tokens.get(at).value(), tokens.get(at + 2).value());
-            }
-        }
-        return Optional.of(table);
+        int open = statement.head().length();
+        boolean hasColumns = statement.afterName().is("(")
+                && !Brackets.split(tokens.subList(open + 1, Brackets.closing(tokens, open))).stream()
+                        .allMatch(element -> new Tokens(element).isAny("WATERMARK", "PRIMARY"));
+        return hasColumns || statement.afterName().is("(", ")")
+                ? Optional.empty()
+                : Optional.of(new ColumnlessTable(statement));
     }
 
     /**
@@ -94,7 +82,11 @@ public final class ColumnlessTable {
         if (columns == null) {
             return statement;
         }
-        String added = (opening.equals(name) ? " (" + columns + ")" : columns + ", ").replace('\n', ' ');
-        return statement.withInserted(opening.end(), added);
+        int open = statement.head().length();
+        StatementEdits edits = new StatementEdits(statement);
+        return (statement.afterName().is("(")
+                        ? edits.insertAfter(open, columns + ", ")
+                        : edits.insertAfter(open - 1, " (" + columns + ")"))
+                .result();
     }
 }

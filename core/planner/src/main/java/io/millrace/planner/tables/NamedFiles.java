@@ -9,12 +9,14 @@ import io.millrace.planner.text.FileName;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.StatementEdits;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.catalog.CatalogDatabaseImpl;
 import org.apache.flink.table.catalog.CatalogManager;
@@ -25,8 +27,8 @@ import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 
 /**
- * Declares the files that statements name. Each becomes a table, whose name is as long as the string in its place, so that
- * places in messages hold: {@code 'data/flights.csv'} is {@code `data/csv`.flights}, the table {@code flights} in a database
+ * Declares the files that statements name. Each becomes a table: {@code 'data/flights.csv'} is
+ * {@code `data/csv`.flights}, the table {@code flights} in a database
  * that has the rest of the name. So its columns can be called {@code flights.carrier}, and nobody's own tables are in the way.
  */
 public final class NamedFiles {
@@ -57,11 +59,11 @@ public final class NamedFiles {
         if (names.isEmpty()) {
             return statement;
         }
-        Map<Token, String> tables = new HashMap<>();
+        StatementEdits edits = new StatementEdits(statement);
         Map<String, FileName> taken = new HashMap<>();
         for (FileName name : names) {
             List<String> path = pathOf(name.literal(), statement.dialect());
-            String table = "`" + path.get(0) + "`" + (path.size() > 1 ? "." + path.get(1) : "");
+            String table = path.stream().map(statement.dialect()::quoted).collect(Collectors.joining("."));
             FileName other = taken.putIfAbsent(table, name);
             if (other != null
                     && !(other.path().equals(name.path()) && other.options().equals(name.options()))) {
@@ -73,9 +75,9 @@ public final class NamedFiles {
                                 + name.literal().text() + " shows how.");
             }
             declare(path, find(statement, name));
-            tables.put(name.literal(), table);
+            edits.replace(name.literal().at(), table);
         }
-        return statement.with(tables);
+        return edits.result();
     }
 
     /** The columns of a table that is declared without any; empty for any other, and if they cannot be inferred. */
@@ -88,7 +90,7 @@ public final class NamedFiles {
         } catch (ValidationException e) {
             throw SqlError.in(
                     statement,
-                    statement.definedPath().orElseThrow().last(),
+                    statement.nameToken(),
                     "The columns that were inferred for this table cannot be read: " + e.getMessage(),
                     "Declare them.");
         }

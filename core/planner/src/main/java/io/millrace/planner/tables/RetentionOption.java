@@ -1,6 +1,7 @@
 package io.millrace.planner.tables;
 
 import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Option;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.StatementKind;
@@ -30,7 +31,10 @@ public final class RetentionOption {
 
     private static Optional<Token> value(SqlStatement statement) {
         return statement.kind() == StatementKind.CREATE_TABLE || statement.kind() == StatementKind.CREATE_TABLE_AS
-                ? statement.optionValue(KEY).or(() -> statement.optionValue(KEY_OF_FEEDS))
+                ? statement
+                        .findOption(KEY)
+                        .map(Option::value)
+                        .or(() -> statement.findOption(KEY_OF_FEEDS).map(Option::value))
                 : Optional.empty();
     }
 

@@ -120,11 +120,8 @@ public final class TableDeclarations {
         return flink.getCatalogManager().qualifyIdentifier(UnresolvedIdentifier.of(path));
     }
 
-    /** That of what a statement creates. */
+    /** That of what a statement creates or fills. */
     public static ObjectIdentifier identifier(FlinkEnvironment flink, SqlStatement definition) {
-        return identifier(
-                flink,
-                definition.dialect(),
-                definition.definedPath().orElseThrow().names());
+        return identifier(flink, definition.dialect(), definition.head().path());
     }
 }

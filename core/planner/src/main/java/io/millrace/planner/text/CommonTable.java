@@ -1,5 +1,6 @@
 package io.millrace.planner.text;
 
+import io.millrace.planner.postgres.lexer.Brackets;
 import io.millrace.planner.postgres.lexer.Token;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,13 +34,13 @@ public record CommonTable(
         List<int[]> found = new ArrayList<>();
         for (int name = with + (isRecursive ? 2 : 1);
                 name + 3 < tokens.size() && tokens.get(name).isLabel(); ) {
-            int as = tokens.get(name + 1).is("(") ? closing(tokens, name + 2) + 1 : name + 1;
+            int as = tokens.get(name + 1).is("(") ? Brackets.closing(tokens, name + 1) + 1 : name + 1;
             if (as + 1 >= tokens.size()
                     || !tokens.get(as).is("AS")
                     || !tokens.get(as + 1).is("(")) {
                 break;
             }
-            int close = closing(tokens, as + 2);
+            int close = Brackets.closing(tokens, as + 1);
             if (close + 1 >= tokens.size()) {
                 break;
             }
@@ -54,20 +55,8 @@ public record CommonTable(
                     table[1],
                     table[2],
                     found.get(found.size() - 1)[2],
-                    closing(tokens, with)));
+                    Brackets.find(tokens, with)));
         }
-    }
-
-    /** The parenthesis that closes the one which is open at a token; the number of tokens if there is none. */
-    public static int closing(List<Token> tokens, int from) {
-        int depth = 0;
-        for (int at = from; at < tokens.size(); at++) {
-            depth += tokens.get(at).is("(") ? 1 : tokens.get(at).is(")") ? -1 : 0;
-            if (depth < 0) {
-                return at;
-            }
-        }
-        return tokens.size();
     }
 
     /** The names in parentheses after its own; empty if there are none. */

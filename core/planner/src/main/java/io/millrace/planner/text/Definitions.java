@@ -2,6 +2,7 @@ package io.millrace.planner.text;
 
 import io.millrace.plan.postgres.collation.Collation;
 import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.text.StatementNames.Mention;
 import io.millrace.planner.text.StatementNames.Name;
 import java.util.ArrayDeque;
@@ -68,7 +69,7 @@ public final class Definitions {
 
         /** Whether a pipeline writes it as a served table. */
         public boolean isServed() {
-            Optional<String> connector = StatementNames.option(create(), "connector");
+            Optional<String> connector = create().option("connector");
             return connector.isEmpty()
                     ? create().kind() == StatementKind.CREATE_TABLE_AS
                     : connector.get().equals(Definitions.SERVED);
@@ -112,8 +113,11 @@ public final class Definitions {
             } else if (statement.kind() == StatementKind.ALTER) {
                 own.computeIfPresent(name, (same, known) -> altered(known, statement));
             } else if (own.get(name) != null
-                    && FunctionBodies.parse(own.get(name).create()).isPresent()
-                    && FunctionBodies.parse(statement).isPresent()) {
+                    && own.get(name)
+                            .create()
+                            .syntaxAs(Statement.CreateFunction.class)
+                            .isPresent()
+                    && statement.syntaxAs(Statement.CreateFunction.class).isPresent()) {
                 own.computeIfPresent(name, (same, known) -> altered(known, statement)); // an overload
             } else {
                 List<SqlStatement> statements =
@@ -138,7 +142,7 @@ public final class Definitions {
 
     /** Whether unqualified names may mean objects of another catalog or database after this statement. */
     public static boolean leavesDefaultDatabase(SqlStatement statement) {
-        return statement.kind() == StatementKind.USE && !statement.hasLeading("MODULES");
+        return statement.kind() == StatementKind.USE && !statement.read().is("USE", "MODULES");
     }
 
     private static Definition altered(Definition known, SqlStatement alter) {
@@ -216,7 +220,7 @@ public final class Definitions {
         if (!types.isEmpty() && statement.dialect() == SqlDialect.POSTGRES) {
             for (Token token : statement.tokens()) {
                 boolean isBody = statement.kind() == StatementKind.CREATE_FUNCTION
-                        && token.kind() == Token.Kind.STRING
+                        && token.isString()
                         && !statement.isPythonFunction();
                 List<String> words = isBody
                         ? types.keySet().stream()
@@ -320,7 +324,7 @@ public final class Definitions {
     /** A system function takes precedence over the built-in function of its name, which is for its own file to decide. */
     private static boolean shadowsBuiltIn(Definition definition) {
         String name = definition.place().name().text();
-        return definition.create().hasLeading("SYSTEM")
+        return definition.create().head().has("SYSTEM")
                 && BuiltInFunctionDefinitions.getDefinitions().stream()
                         .anyMatch(builtIn -> builtIn.getName().equalsIgnoreCase(name)
                                 || builtIn.getSqlName().equalsIgnoreCase(name));

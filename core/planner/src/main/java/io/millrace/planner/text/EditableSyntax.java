@@ -1,5 +1,6 @@
 package io.millrace.planner.text;
 
+import io.millrace.planner.postgres.lexer.Brackets;
 import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.StatementNames.Mention;
 import io.millrace.planner.text.StatementNames.Name;
@@ -22,20 +23,15 @@ public final class EditableSyntax {
     /** Whether a statement creates a table from a list of columns and nothing else but a comment. */
     public static boolean isPlainTable(SqlStatement statement) {
         if (statement.kind() != StatementKind.CREATE_TABLE
-                || !statement.tokens().get(1).is("TABLE")) {
+                || !statement.head().modifiers().isEmpty()) {
             return false;
         }
         List<Token> tokens = statement.tokens();
-        int open = 0;
-        while (open < tokens.size() && !tokens.get(open).is("(")) {
-            if (tokens.get(open).is("WITH") || tokens.get(open).is("LIKE")) {
-                return false;
-            }
-            open++;
-        }
-        int end = afterParentheses(tokens, open);
+        int open = Brackets.find(tokens, 0, "(", "WITH", "LIKE");
+        int end = Brackets.closing(tokens, open) + 1;
         return open < tokens.size()
-                && (end == tokens.size()
+                && tokens.get(open).is("(")
+                && (end >= tokens.size()
                         || (end == tokens.size() - 2 && tokens.get(end).is("COMMENT")));
     }
 
@@ -79,27 +75,20 @@ public final class EditableSyntax {
         int end = endOfKey(tokens);
         boolean hasMode =
                 tokens.subList(end, Math.min(end + 2, tokens.size())).stream().anyMatch(token -> token.is("ENFORCED"));
-        return hasMode ? statement : statement.withInserted(tokens.get(end - 1).end(), " NOT ENFORCED");
+        return hasMode
+                ? statement
+                : new StatementEdits(statement)
+                        .insertAfter(end - 1, " NOT ENFORCED")
+                        .result();
     }
 
     /** The index of the token after {@code PRIMARY KEY} and its columns; -1 if there is no key. */
     private static int endOfKey(List<Token> tokens) {
         for (int i = 0; i + 2 < tokens.size(); i++) {
             if (tokens.get(i).is("PRIMARY") && tokens.get(i + 1).is("KEY")) {
-                return tokens.get(i + 2).is("(") ? afterParentheses(tokens, i + 2) : i + 2;
+                return tokens.get(i + 2).is("(") ? Math.min(tokens.size(), Brackets.closing(tokens, i + 2) + 1) : i + 2;
             }
         }
         return -1;
-    }
-
-    private static int afterParentheses(List<Token> tokens, int open) {
-        int depth = 0;
-        for (int i = open; i < tokens.size(); i++) {
-            depth += tokens.get(i).is("(") ? 1 : tokens.get(i).is(")") ? -1 : 0;
-            if (depth == 0) {
-                return i + 1;
-            }
-        }
-        return tokens.size();
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.planner.text;
 
+import io.millrace.planner.postgres.lexer.Brackets;
+import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.lexer.Token;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,13 +53,13 @@ public final class ExpressionPlaces {
     }
 
     private static String word(Token token) {
-        return token.kind() == Token.Kind.STRING ? token.text() : token.value().toLowerCase(Locale.ROOT);
+        return token.isString() ? token.text() : token.value().toLowerCase(Locale.ROOT);
     }
 
     private static List<Token> tokens(String text) {
         try {
             return SqlLexer.tokens(text);
-        } catch (SqlLexer.UnclosedException e) {
+        } catch (Refusal e) {
             return List.of();
         }
     }
@@ -85,24 +87,12 @@ public final class ExpressionPlaces {
         List<Token> others = new ArrayList<>();
         for (int i = 0; i < tokens.size(); i++) {
             if (tokens.get(i).is("AS")) {
-                i = endOfType(tokens, i);
+                i = Math.min(Brackets.find(tokens, i), tokens.size() - 1);
             }
             if (!tokens.get(i).is("CAST")) {
                 others.add(tokens.get(i));
             }
         }
         return others;
-    }
-
-    /** The bracket that closes a cast, whose type may have brackets of its own. */
-    private static int endOfType(List<Token> tokens, int from) {
-        int open = 0;
-        for (int i = from; i < tokens.size(); i++) {
-            open += tokens.get(i).is("(") ? 1 : 0;
-            if (tokens.get(i).is(")") && open-- == 0) {
-                return i;
-            }
-        }
-        return tokens.size() - 1;
     }
 }

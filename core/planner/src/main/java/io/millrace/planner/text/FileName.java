@@ -1,10 +1,11 @@
 package io.millrace.planner.text;
 
 import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Option;
+import io.millrace.planner.postgres.syntax.Tokens;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -59,8 +60,7 @@ public record FileName(Token literal, Map<String, String> options) {
                 level.isInFrom = level.isQuery && !(i > 0 && tokens.get(i - 1).is("DISTINCT"));
             } else if (level.isInFrom && END_OF_FROM.stream().anyMatch(token::is)) {
                 level.isInFrom = false;
-            } else if (token.kind() == Token.Kind.STRING
-                    && (level.isInFrom ? isBeforeTable(tokens, i) : isAskedFor(tokens, i))) {
+            } else if (token.isString() && (level.isInFrom ? isBeforeTable(tokens, i) : isAskedFor(tokens, i))) {
                 names.add(new FileName(token, options(tokens, i + 1)));
             }
         }
@@ -73,14 +73,16 @@ public record FileName(Token literal, Map<String, String> options) {
         for (FileName name : in(tokens)) {
             Matcher hint = HINT.matcher(text).region(name.literal().end(), text.length());
             if (hint.lookingAt()) {
-                all.addAll(all.indexOf(name.literal()) + 1, SqlLexer.tokens(hint.group(), hint.start()));
+                all.addAll(
+                        all.indexOf(name.literal()) + 1,
+                        SqlLexer.statement(text.substring(0, hint.end()), hint.start()));
             }
         }
         return all;
     }
 
     /** The reverse, for PostgreSQL's parsers. */
-    static List<Token> withoutHints(List<Token> tokens) {
+    public static List<Token> withoutHints(List<Token> tokens) {
         List<Token> others = new ArrayList<>();
         boolean isInHint = false;
         for (Token token : tokens) {
@@ -110,16 +112,7 @@ public record FileName(Token literal, Map<String, String> options) {
     }
 
     private static Map<String, String> options(List<Token> tokens, int from) {
-        Map<String, String> options = new LinkedHashMap<>();
-        if (from + 1 < tokens.size()
-                && tokens.get(from).is("/*+")
-                && tokens.get(from + 1).is("OPTIONS")) {
-            for (int i = from + 2; i + 2 < tokens.size() && !tokens.get(i).is("*/"); i++) {
-                if (tokens.get(i + 1).is("=")) {
-                    options.put(tokens.get(i).value(), tokens.get(i + 2).value());
-                }
-            }
-        }
-        return options;
+        Tokens in = new Tokens(tokens.subList(from, tokens.size()));
+        return Option.toMap(in.accept("/*+", "OPTIONS") ? Option.in(in.until(Set.of("*/"))) : List.of());
     }
 }

@@ -7,20 +7,22 @@ import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.lexer.Span;
 import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.ColumnDefinition;
+import io.millrace.planner.postgres.syntax.Directive;
 import io.millrace.planner.postgres.syntax.IndexDefinition;
 import io.millrace.planner.postgres.syntax.Notice;
 import io.millrace.planner.postgres.syntax.SchemaParser;
 import io.millrace.planner.postgres.syntax.SchemaStatement;
 import io.millrace.planner.postgres.syntax.SequenceOptions;
+import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.syntax.TableDefinition;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -38,12 +40,15 @@ public final class FileSchema {
     private final Map<String, Table> tables = new LinkedHashMap<>();
     private final Map<String, SequenceOptions> sequences = new LinkedHashMap<>();
     private final Set<SqlWarning> warnings = new LinkedHashSet<>();
-    private final Set<String> altered = new HashSet<>();
+
     private SearchPath path = SearchPath.DEFAULT;
     private boolean altersOthers;
 
-    /** @param index of its statement */
-    private record Table(String name, int index, SqlStatement written, TableDefinition definition) {}
+    /**
+     * @param index of its statement
+     * @param isAltered whether the definition is a copy, and no longer that of the statement
+     */
+    private record Table(String name, int index, SqlStatement written, TableDefinition definition, boolean isAltered) {}
 
     /** @param path for the name of its table, which another file may define */
     public record Index(IndexDefinition definition, SearchPath path, SqlStatement statement) {}
@@ -53,18 +58,14 @@ public final class FileSchema {
     /** @throws SqlError if the file cannot be cut into statements, or one does not fit the table that it alters */
     public static FileSchema read(SqlFile file, Map<String, String> variables) {
         FileSchema schema = new FileSchema();
-        SourceText source = VariableSubstitution.apply(file, variables);
-        try {
-            new StatementSplitter(source, SqlDialect.of(variables)).split().forEach(schema::add);
-        } catch (Refusal e) {
-            throw SqlError.of(source, e);
+        for (SqlStatement statement : Script.split(file, variables)) {
+            try {
+                schema.add(statement);
+            } catch (Refusal e) {
+                throw SqlError.of(statement.source(), statement.dialect(), e);
+            }
         }
         return schema;
-    }
-
-    /** The tokens of a statement in PostgreSQL's dialect, as its parsers take them. */
-    public static List<Token> tokensOf(SqlStatement statement) {
-        return FileName.withoutHints(statement.tokens());
     }
 
     public List<SqlStatement> statements() {
@@ -87,7 +88,7 @@ public final class FileSchema {
 
     /** Whether a later statement of the file changes this table. */
     public boolean alters(String table) {
-        return altered.contains(table);
+        return tables.containsKey(table) && tables.get(table).isAltered;
     }
 
     public boolean altersOnlyOwnTables() {
@@ -107,30 +108,36 @@ public final class FileSchema {
                 .orElse(name);
     }
 
-    private void followPath(List<Token> tokens) {
-        if (tokens.size() > 1 && tokens.get(1).is(SearchPath.SETTING)) {
-            path = SearchPath.of(tokens.stream()
-                    .skip(3)
-                    .filter(token -> !token.is(",") && !token.is("default"))
-                    .map(Token::value)
-                    .toList());
+    /**
+     * Empty for any other statement.
+     *
+     * @throws Refusal at a syntax error
+     */
+    public static Optional<SchemaStatement> changeOf(SqlStatement statement) {
+        if (statement.dialect() == SqlDialect.POSTGRES) {
+            return SchemaParser.parse(FileName.withoutHints(statement.tokens()));
         }
+        return statement.read().is("CREATE", "INDEX")
+                ? SchemaParser.parse(ofFlinkIndex(statement.tokens()))
+                : Optional.empty();
     }
 
     private void add(SqlStatement statement) {
-        followPath(statement.tokens());
-        SchemaStatement parsed = null;
-        if (statement.dialect() == SqlDialect.POSTGRES && statement.kind() != StatementKind.CREATE_FUNCTION) {
-            parsed = SchemaParser.parse(tokensOf(statement)).orElse(null);
-        } else if (statement.tokens().size() > 1
-                && statement.tokens().get(0).is("CREATE")
-                && statement.tokens().get(1).is("INDEX")) {
-            parsed = SchemaParser.parse(ofFlinkIndex(statement.tokens())).orElse(null);
+        if (statement.read().peek(1).is(SearchPath.SETTING)
+                && statement.directive().orElse(null) instanceof Directive.SetPath set) {
+            path = set.path();
         }
+        // A function in another language is an error only where it is used.
+        SchemaStatement parsed = statement.kind() == StatementKind.CREATE_FUNCTION
+                ? null
+                : changeOf(statement).orElse(null);
         if (parsed == null) {
             statements.add(statement);
-            if (statement.dialect() == SqlDialect.POSTGRES && statement.kind() == StatementKind.CREATE_TABLE) {
-                create(statement);
+            if (statement.kind() == StatementKind.CREATE_TABLE) {
+                // The planner reports a syntax error, and the other definitions of the file stay usable.
+                statement
+                        .syntaxAs(Statement.CreateTable.class)
+                        .ifPresent(table -> create(statement, table.definition()));
             }
         } else if (parsed instanceof SchemaStatement.AlterTable alter) {
             alter(statement, alter);
@@ -141,7 +148,7 @@ public final class FileSchema {
             indexes.removeIf(index -> drop.names().contains(index.definition.qualifiedName()));
             tables.values()
                     .forEach(table ->
-                            drop.of(table.definition).forEach(index -> change(table, each -> each.drop(index))));
+                            drop.of(table.definition).forEach(index -> change(table.name, each -> each.drop(index))));
         } else if (parsed instanceof SchemaStatement.CreateSequence create) {
             if (sequences.putIfAbsent(created(create.name()), create.options()) != null && !create.isConditional()) {
                 throw create.at().error("Sequence '" + create.name() + "' already exists", null);
@@ -191,18 +198,13 @@ public final class FileSchema {
                 statement));
     }
 
-    private void create(SqlStatement statement) {
-        Table table;
-        try {
-            TableDefinition definition = TableDefinition.parse(tokensOf(statement));
-            table = new Table(
-                    definition.hasSchema() ? definition.name() : created(definition.name()),
-                    statements.size() - 1,
-                    statement,
-                    definition);
-        } catch (Refusal e) {
-            return; // the planner reports it, and the other definitions of the file stay usable
-        }
+    private void create(SqlStatement statement, TableDefinition definition) {
+        Table table = new Table(
+                definition.hasSchema() ? definition.name() : created(definition.name()),
+                statements.size() - 1,
+                statement,
+                definition,
+                false);
         tables.put(table.name, table);
         if (table.definition.hasStorageClauses()) {
             rewrite(table);
@@ -217,20 +219,23 @@ public final class FileSchema {
                 && alter.index() != null
                 && statements.stream()
                         .filter(SqlStatement::isMaterialized)
-                        .flatMap(view -> view.definedPath().stream())
-                        .anyMatch(name -> TableDefinition.nameOf(name.names()).equals(alter.table()))) {
+                        .anyMatch(view ->
+                                TableDefinition.nameOf(view.head().path()).equals(alter.table()))) {
             addIndex(statement, alter.index());
             warn(statement, List.of(alter.asIndexOfView()));
         } else if (table == null) {
             altersOthers = true;
             statements.add(statement); // the planner says why
         } else {
-            change(table, alter.change());
+            change(table.name, alter.change());
             warn(statement, applicable(table, alter.notices()));
         }
     }
 
-    private void change(Table table, Consumer<TableDefinition> change) {
+    private void change(String tableName, Consumer<TableDefinition> change) {
+        Table old = requireNonNull(tables.get(tableName));
+        Table table = old.isAltered ? old : new Table(old.name, old.index, old.written, old.definition.copy(), true);
+        tables.put(tableName, table);
         Map<String, SequenceOptions> before = sequencesOf(table);
         boolean hadKey = table.definition.primaryKey().isPresent();
         Map<String, String> columns = table.definition.alter(change);
@@ -252,7 +257,7 @@ public final class FileSchema {
             }
         });
         after.forEach(sequences::putIfAbsent);
-        altered.add(table.name);
+
         rewrite(table);
     }
 
@@ -279,30 +284,9 @@ public final class FileSchema {
         }
     }
 
-    /** The statement gets a text of its own, in which each token leads back to its place in the file. */
     private void rewrite(Table table) {
-        SqlStatement written = table.written;
-        StringBuilder text = new StringBuilder();
-        List<Token> tokens = new ArrayList<>();
-        List<SourceText.Replacement> places = new ArrayList<>();
-        for (Token token : table.definition.tokens(written.end())) {
-            int start = text.length();
-            text.append(token.text()).append(' ');
-            tokens.add(new Token(token.kind(), token.text(), start));
-            places.add(new SourceText.Replacement(
-                    written.source().fileOffset(token.start(), false),
-                    written.source().fileOffset(token.at().end(), true),
-                    start,
-                    text.length()));
-        }
         statements.set(
-                table.index,
-                new SqlStatement(
-                        written.kind(),
-                        written.dialect(),
-                        new SourceText(written.file(), text.toString(), places),
-                        tokens,
-                        List.of()));
+                table.index, StatementEdits.rewritten(table.written, table.definition.tokens(table.written.end())));
     }
 
     /** Constraints mean nothing for a table with a connector, but the collations of its columns do. */

@@ -1,5 +1,6 @@
 package io.millrace.planner.text;
 
+import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.lexer.Token;
 import java.util.List;
 import java.util.Locale;
@@ -49,7 +50,7 @@ final class FlinkSpellings {
                 tokens = SqlLexer.statement(ended, tokens.get(tokens.size() - 1).end());
             }
             return tokens;
-        } catch (SqlLexer.UnclosedException e) {
+        } catch (Refusal e) {
             return List.of();
         }
     }

@@ -13,32 +13,20 @@ import io.millrace.planner.postgres.syntax.TypeName;
 import io.millrace.planner.postgres.value.UserTypes;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /** The names that a function in PostgreSQL's dialect uses where no token of its statement shows them: in a quoted body, and as types of rows. */
 public final class FunctionBodies {
     private FunctionBodies() {}
 
-    /** Empty for any other statement, and for one with a syntax error. */
-    public static Optional<Statement.CreateFunction> parse(SqlStatement statement) {
-        if (statement.kind() != StatementKind.CREATE_FUNCTION
-                || statement.dialect() != SqlDialect.POSTGRES
-                || statement.isPythonFunction()) {
-            return Optional.empty();
-        }
-        try {
-            return statement.syntax() instanceof Statement.CreateFunction function
-                    ? Optional.of(function)
-                    : Optional.empty();
-        } catch (Refusal e) {
-            return Optional.empty(); // the planner reports it
-        }
-    }
-
     /** A name without a schema is there once for each schema that it is looked up in. */
     public static List<StatementNames.Mention> uses(SqlStatement statement) {
-        SqlFunction function = parse(statement).map(SqlFunction::of).orElse(null);
+        SqlFunction function = !statement.isSqlFunction()
+                ? null
+                : statement
+                        .syntaxAs(Statement.CreateFunction.class)
+                        .map(SqlFunction::of)
+                        .orElse(null);
         if (function == null) {
             return List.of();
         }

@@ -97,7 +97,7 @@ public final class NodePlaces {
     /** The statements of a file as it is written, without the values of variables; none if it cannot be read so. */
     public static List<SqlStatement> statementsOf(SqlFile file, SqlDialect dialect) {
         try {
-            return new StatementSplitter(new SourceText(file, file.text(), List.of()), dialect).split();
+            return Script.asWritten(file, dialect);
         } catch (SqlError e) {
             return List.of();
         }

@@ -63,9 +63,8 @@ public record Script(List<SqlFile> files, Map<String, String> variables, List<Sq
 
     /** The same for a text that begins in a dialect. */
     public static boolean isComplete(String text, SqlDialect dialect) {
-        SqlFile file = new SqlFile("statement", text);
         try {
-            StatementSplitter splitter = new StatementSplitter(new SourceText(file, text, List.of()), dialect);
+            StatementSplitter splitter = new StatementSplitter(new SqlFile("statement", text), dialect);
             var unused = splitter.split();
             return splitter.isTerminated();
         } catch (SqlError e) {
@@ -76,5 +75,10 @@ public record Script(List<SqlFile> files, Map<String, String> variables, List<Sq
     /** Reads one text that is in no file, such as a line typed at a prompt. */
     public static Script of(String name, String text) {
         return read(List.of(new SqlFile(name, text)), Map.of());
+    }
+
+    /** The statements of a text as it is written, without the values of variables. */
+    public static List<SqlStatement> asWritten(SqlFile file, SqlDialect dialect) {
+        return new StatementSplitter(file, dialect).split();
     }
 }

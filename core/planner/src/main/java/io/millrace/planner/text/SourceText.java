@@ -1,42 +1,23 @@
 package io.millrace.planner.text;
 
-import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A SQL file after its variables were substituted, with the way back from every place in the new text to the place in
- * the file.
+ * The text of a SQL file after its variables were substituted, or that of a statement after it was edited, with the way back from every
+ * place in it to the place in the file.
  *
- * @param file the file and the text as it stands there
- * @param text the text with values in place of variables
- * @param replacements where values stand in {@code text}, in order
+ * @param replacements where {@code text} differs from its origin, in order
+ * @param origin the text that it was made from; null if that is the file's
  */
-public record SourceText(SqlFile file, String text, List<Replacement> replacements) {
+public record SourceText(
+        SqlFile file,
+        String text,
+        List<Replacement> replacements,
+        @Nullable SourceText origin) {
 
-    /**
-     * One variable that was replaced.
-     *
-     * @param fileStart offset of the variable's dollar sign in the file
-     * @param fileEnd offset after the closing brace in the file
-     * @param start offset of the value in the new text
-     * @param end offset after the value in the new text
-     */
-    public record Replacement(int fileStart, int fileEnd, int start, int end) {}
-
-    /** The same with text that is not in the file, at an offset outside of any value. */
-    SourceText withInserted(int offset, String added) {
-        int inFile = fileOffset(offset, true);
-        List<Replacement> moved = new ArrayList<>();
-        replacements.stream().filter(each -> each.start() < offset).forEach(moved::add);
-        moved.add(new Replacement(inFile, inFile, offset, offset + added.length()));
-        for (Replacement each : replacements) {
-            if (each.start() >= offset) {
-                moved.add(new Replacement(
-                        each.fileStart(), each.fileEnd(), each.start() + added.length(), each.end() + added.length()));
-            }
-        }
-        return new SourceText(file, text.substring(0, offset) + added + text.substring(offset), moved);
-    }
+    /** The stretch from {@code start} to before {@code end} stands for that from {@code oldStart} to before {@code oldEnd} in the origin. */
+    public record Replacement(int oldStart, int oldEnd, int start, int end) {}
 
     /** The place in the file of a stretch of the new text; a stretch inside a value is the whole variable. */
     public SqlPosition position(int start, int end) {
@@ -68,15 +49,19 @@ public record SourceText(SqlFile file, String text, List<Replacement> replacemen
     }
 
     int fileOffset(int offset, boolean isEnd) {
+        return origin == null ? originOffset(offset, isEnd) : origin.fileOffset(originOffset(offset, isEnd), isEnd);
+    }
+
+    int originOffset(int offset, boolean isEnd) {
         int shift = 0;
         for (Replacement replacement : replacements) {
             if (offset < replacement.start() || (isEnd && offset == replacement.start())) {
                 break;
             }
             if (offset < replacement.end() || (isEnd && offset == replacement.end())) {
-                return isEnd ? replacement.fileEnd() : replacement.fileStart();
+                return isEnd ? replacement.oldEnd() : replacement.oldStart();
             }
-            shift = replacement.fileEnd() - replacement.end();
+            shift = replacement.oldEnd() - replacement.end();
         }
         return offset + shift;
     }

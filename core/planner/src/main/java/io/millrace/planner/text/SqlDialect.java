@@ -54,7 +54,7 @@ public enum SqlDialect {
     }
 
     /** The tokens from an offset up to and including the next semicolon. */
-    List<Token> tokensOfStatement(String text, int from) throws SqlLexer.UnclosedException {
+    List<Token> tokensOfStatement(String text, int from) {
         return this == FLINK ? SqlLexer.statement(text, from) : FileName.withHints(Lexer.statement(text, from), text);
     }
 

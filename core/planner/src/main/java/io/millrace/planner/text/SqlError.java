@@ -76,13 +76,20 @@ public final class SqlError extends MillraceException {
 
     public static SqlError of(SourceText source, Refusal refusal) {
         String hint = refusal.hint();
-        SqlError error = at(
+        return at(
                 source.file(),
                 source.position(refusal.at().start(), refusal.at().end()),
                 String.valueOf(refusal.getMessage()),
                 hint == null || hint.isEmpty() ? null : hint);
-        return FlinkSpellings.hint(source.text(), refusal.at().start())
-                .map(error::withHint)
-                .orElse(error);
+    }
+
+    /** The same with a hint if PostgreSQL's dialect has refused what was written for Flink's. */
+    public static SqlError of(SourceText source, SqlDialect dialect, Refusal refusal) {
+        SqlError error = of(source, refusal);
+        return dialect == SqlDialect.POSTGRES
+                ? FlinkSpellings.hint(source.text(), refusal.at().start())
+                        .map(error::withHint)
+                        .orElse(error)
+                : error;
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.planner.text;
 
+import io.millrace.planner.postgres.lexer.Refusal;
+import io.millrace.planner.postgres.lexer.Span;
 import io.millrace.planner.postgres.lexer.Token;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,20 +14,6 @@ import java.util.regex.Pattern;
  */
 public final class SqlLexer {
 
-    /** Text that has no end: a string, an identifier or a comment that is not closed. */
-    public static final class UnclosedException extends Exception {
-        private final int start;
-
-        UnclosedException(String what, int start) {
-            super("This " + what + " is not closed");
-            this.start = start;
-        }
-
-        int start() {
-            return start;
-        }
-    }
-
     static final Pattern DOLLAR_QUOTE = Pattern.compile("\\$([A-Za-z_]\\w*)?\\$");
 
     private final String text;
@@ -36,32 +24,31 @@ public final class SqlLexer {
         this.text = text;
     }
 
-    public static List<Token> tokens(String text) throws UnclosedException {
+    /** @throws Refusal where a literal or a comment has no end */
+    public static List<Token> tokens(String text) {
         SqlLexer lexer = new SqlLexer(text);
         lexer.run(false);
         return lexer.tokens;
     }
 
     /** The tokens from an offset up to and including the next semicolon. */
-    static List<Token> statement(String text, int from) throws UnclosedException {
+    static List<Token> statement(String text, int from) {
         SqlLexer lexer = new SqlLexer(text);
         lexer.at = from;
         lexer.run(true);
         return lexer.tokens;
     }
 
-    /** The tokens of a text without open ends, for a place that begins at that offset. */
-    public static List<Token> tokens(String text, int offset) {
-        try {
-            return tokens(text).stream()
-                    .map(token -> new Token(token.kind(), token.text(), token.start() + offset))
-                    .toList();
-        } catch (UnclosedException e) {
-            throw new IllegalArgumentException(text, e);
-        }
+    private Refusal unclosed(String what) {
+        return new Span(at, at + 1)
+                .error(
+                        "This " + what + " is not closed",
+                        what.equals("comment")
+                                ? "Close it with */."
+                                : "Close it with the same quote; a quote inside is written twice.");
     }
 
-    private void run(boolean endsAtSemicolon) throws UnclosedException {
+    private void run(boolean endsAtSemicolon) {
         while (at < text.length()) {
             char c = text.charAt(at);
             if (Character.isWhitespace(c)) {
@@ -76,7 +63,7 @@ public final class SqlLexer {
             } else if (text.startsWith("/*", at)) {
                 int close = text.indexOf("*/", at + 2);
                 if (close < 0) {
-                    throw new UnclosedException("comment", at);
+                    throw unclosed("comment");
                 }
                 at = close + 2;
             } else if (c == '\'') {
@@ -87,7 +74,7 @@ public final class SqlLexer {
                 String tag = text.substring(at, text.indexOf('$', at + 1) + 1);
                 int close = text.indexOf(tag, at + tag.length());
                 if (close < 0) {
-                    throw new UnclosedException("string", at);
+                    throw unclosed("string");
                 }
                 add(Token.Kind.STRING, close + tag.length());
             } else if (isWordPart(c)) {
@@ -106,7 +93,8 @@ public final class SqlLexer {
         return !tokens.isEmpty()
                 && tokens.get(tokens.size() - 1).is("AS")
                 && DOLLAR_QUOTE.matcher(text).region(at, text.length()).lookingAt()
-                && StatementKind.of(tokens) == StatementKind.CREATE_FUNCTION;
+                && tokens.get(0).is("CREATE")
+                && StatementHead.of(tokens).noun().equals("FUNCTION");
     }
 
     private void add(Token.Kind kind, int end) {
@@ -114,12 +102,12 @@ public final class SqlLexer {
         at = end;
     }
 
-    private int endOfQuoted(char quote, String what) throws UnclosedException {
+    private int endOfQuoted(char quote, String what) {
         int close = at + 1;
         while (true) {
             close = text.indexOf(quote, close);
             if (close < 0) {
-                throw new UnclosedException(what, at);
+                throw unclosed(what);
             }
             if (close + 1 < text.length() && text.charAt(close + 1) == quote) {
                 close += 2;

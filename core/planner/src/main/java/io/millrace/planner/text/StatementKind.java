@@ -1,7 +1,9 @@
 package io.millrace.planner.text;
 
 import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Tokens;
 import java.util.List;
+import java.util.Set;
 
 /** What a SQL statement does, read off its first words. */
 public enum StatementKind {
@@ -49,10 +51,16 @@ public enum StatementKind {
         };
     }
 
-    public static StatementKind of(List<Token> tokens) {
-        String first = upper(tokens, 0);
-        return switch (first) {
-            case "CREATE" -> ofCreate(tokens);
+    static StatementKind of(StatementHead head, List<Token> tokens, SqlDialect dialect) {
+        Tokens in = new Tokens(tokens);
+        return switch (head.verb()) {
+            case "CREATE" -> ofCreate(head, tokens);
+            case "EXECUTE", "BEGIN" ->
+                in.is("EXECUTE", "STATEMENT", "SET", "BEGIN")
+                                || (tokens.size() > 3 && in.is("BEGIN", "STATEMENT", "SET"))
+                        ? STATEMENT_SET
+                        : OTHER;
+            case "TABLE" -> dialect == SqlDialect.POSTGRES ? QUERY : OTHER;
             case "DROP" -> DROP;
             case "ALTER" -> ALTER;
             case "USE" -> USE;
@@ -68,60 +76,21 @@ public enum StatementKind {
         };
     }
 
-    private static StatementKind ofCreate(List<Token> tokens) {
-        for (int i = 1; i < Math.min(tokens.size(), 6); i++) {
-            switch (upper(tokens, i)) {
-                case "OR", "REPLACE", "ALTER", "TEMPORARY", "UNLOGGED", "SYSTEM" -> {
-                    // Words that may stand before the kind of the thing.
-                }
-                case "TABLE" -> {
-                    return hasTopLevelAs(tokens) ? CREATE_TABLE_AS : CREATE_TABLE;
-                }
-                case "MATERIALIZED" -> {
-                    return CREATE_TABLE_AS;
-                }
-                case "VIEW" -> {
-                    return CREATE_VIEW;
-                }
-                case "FUNCTION" -> {
-                    return CREATE_FUNCTION;
-                }
-                case "CATALOG" -> {
-                    return CREATE_CATALOG;
-                }
-                case "DATABASE" -> {
-                    return CREATE_DATABASE;
-                }
-                case "TYPE", "DOMAIN", "COLLATION" -> {
-                    return CREATE_TYPE;
-                }
-                case "MODEL" -> {
-                    return CREATE_MODEL;
-                }
-                default -> {
-                    // Flink's parser has the better message for a misspelt word than "other statement".
-                    return CREATE_DATABASE;
-                }
-            }
-        }
-        return CREATE_DATABASE;
-    }
-
-    private static boolean hasTopLevelAs(List<Token> tokens) {
-        int depth = 0;
-        for (Token token : tokens) {
-            if (token.is("(")) {
-                depth++;
-            } else if (token.is(")")) {
-                depth--;
-            } else if (depth == 0 && token.is("AS")) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static String upper(List<Token> tokens, int index) {
-        return index < tokens.size() ? tokens.get(index).text().toUpperCase(java.util.Locale.ROOT) : "";
+    /** A misspelt word gives {@link #CREATE_DATABASE}, since the parser has a better message for it than "other statement". */
+    private static StatementKind ofCreate(StatementHead head, List<Token> tokens) {
+        List<String> others = head.modifiers().stream()
+                .dropWhile(Set.of("OR", "REPLACE", "ALTER", "TEMPORARY", "UNLOGGED", "SYSTEM")::contains)
+                .toList();
+        return switch (others.isEmpty() ? head.noun() : others.get(0)) {
+            case "TABLE" ->
+                new Tokens(tokens).until(Set.of("AS")).size() < tokens.size() ? CREATE_TABLE_AS : CREATE_TABLE;
+            case "MATERIALIZED" -> CREATE_TABLE_AS;
+            case "VIEW" -> CREATE_VIEW;
+            case "FUNCTION" -> CREATE_FUNCTION;
+            case "CATALOG" -> CREATE_CATALOG;
+            case "TYPE", "DOMAIN", "COLLATION" -> CREATE_TYPE;
+            case "MODEL" -> CREATE_MODEL;
+            default -> CREATE_DATABASE;
+        };
     }
 }

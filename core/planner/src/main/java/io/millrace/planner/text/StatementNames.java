@@ -78,35 +78,24 @@ public final class StatementNames {
 
     /** The table, view, function or model that a CREATE, ALTER or DROP statement is about. */
     public static Optional<Mention> subject(SqlStatement statement) {
-        return writtenSubject(statement).flatMap(name -> mention(statement, name.kind(), name.path(), name.last()));
+        return writtenSubject(statement).flatMap(name -> mention(statement, name));
     }
 
     /** The same in any schema or catalog. */
     public static Optional<Written> writtenSubject(SqlStatement statement) {
-        List<Token> tokens = statement.tokens();
-        boolean isDefinition = Set.of("CREATE", "ALTER", "DROP").contains(upper(tokens.get(0)))
-                && statement.members().isEmpty();
-        for (int i = 1; isDefinition && i < Math.min(tokens.size(), 6); i++) {
-            String word = upper(tokens.get(i));
-            Kind kind = switch (word) {
-                case "TABLE", "VIEW" -> Kind.RELATION;
-                case "FUNCTION" -> Kind.FUNCTION;
-                case "MODEL" -> Kind.MODEL;
-                case "TYPE", "DOMAIN", "COLLATION" -> i == 1 ? Kind.TYPE : null;
-                default -> null;
-            };
-            if (kind != null) {
-                return statement
-                        .pathAfter(word)
-                        .map(path -> new Written(
-                                kind,
-                                path.names(),
-                                tokens.get(tokens.indexOf(path.last())
-                                        - 2 * (path.names().size() - 1)),
-                                path.last()));
-            }
-        }
-        return Optional.empty();
+        Kind kind = switch (statement.head().noun()) {
+            case "TABLE", "VIEW" -> Kind.RELATION;
+            case "FUNCTION" -> Kind.FUNCTION;
+            case "MODEL" -> Kind.MODEL;
+            default -> statement.head().isAboutType() ? Kind.TYPE : null;
+        };
+        return kind == null ? Optional.empty() : named(statement, kind);
+    }
+
+    private static Optional<Written> named(SqlStatement statement, Kind kind) {
+        return statement.head().name().stream()
+                .findFirst()
+                .map(first -> new Written(kind, statement.head().path(), first, statement.nameToken()));
     }
 
     /** The tables that a statement fills. */
@@ -114,8 +103,7 @@ public final class StatementNames {
         return switch (statement.kind()) {
             case CREATE_TABLE_AS -> subject(statement).stream().toList();
             case INSERT ->
-                statement.pathAfter(statement.hasLeading("OVERWRITE") ? "OVERWRITE" : "INTO").stream()
-                        .flatMap(path -> mention(statement, Kind.RELATION, path.names(), path.last()).stream())
+                named(statement, Kind.RELATION).flatMap(name -> mention(statement, name)).stream()
                         .toList();
             default ->
                 statement.members().stream()
@@ -132,9 +120,7 @@ public final class StatementNames {
                     .toList();
         }
         List<Mention> uses = new ArrayList<>();
-        writtenUses(statement)
-                .forEach(use ->
-                        mention(statement, use.kind(), use.path(), use.last()).ifPresent(uses::add));
+        writtenUses(statement).forEach(use -> mention(statement, use).ifPresent(uses::add));
         subject(statement).ifPresent(own -> uses.removeIf(use -> use.position().equals(own.position())));
         uses.addAll(FunctionBodies.uses(statement));
         return uses;
@@ -154,17 +140,12 @@ public final class StatementNames {
         return new StatementNames(statement, tokens).scan();
     }
 
-    /** The value of a {@code 'key' = 'value'} option. */
-    public static Optional<String> option(SqlStatement statement, String key) {
-        return statement.optionValue(key).map(Token::value);
-    }
-
     private List<Written> scan() {
         boolean expectsRelation = false;
         for (int at = 0; at < tokens.size(); at++) {
             Token token = tokens.get(at);
             if (token.is("/*+")) {
-                while (at < tokens.size() && !isSymbol(at, "*/")) {
+                while (at < tokens.size() && !is(at, "*/")) {
                     at++;
                 }
             } else if (token.is("(")) {
@@ -217,23 +198,22 @@ public final class StatementNames {
             scope.isRecursive = true;
             scope.inFrom = false;
             return at + 1;
-        } else if (scope.inWith && (is(at - 1, "WITH") || is(at - 1, "RECURSIVE") || isSymbol(at - 1, ","))) {
+        } else if (scope.inWith && (is(at - 1, "WITH") || is(at - 1, "RECURSIVE") || is(at - 1, ","))) {
             scope.nextCommonTable = tokens.get(at).value();
         } else if (word.equals("WITH")) {
             // Also found in TIMESTAMP WITH LOCAL TIME ZONE, in WITH ORDINALITY after a call, and before options.
-            scope.inWith = !isSymbol(at + 1, "(")
-                    && !(scope.inFrom && isSymbol(at - 1, ")"))
-                    && (is(at + 2, "AS") || isSymbol(at + 2, "("));
+            scope.inWith =
+                    !is(at + 1, "(") && !(scope.inFrom && is(at - 1, ")")) && (is(at + 2, "AS") || is(at + 2, "("));
             scope.inFrom &= !scope.inWith;
         } else if (word.equals("SELECT") || word.equals("VALUES") || ENDS_FROM.contains(word)) {
             scope.hasSelect |= word.equals("SELECT");
             scope.inFrom = false;
             scope.inWith = false;
         } else if (word.equals("MODEL")
-                && (isSymbol(endOfPath(at + 1) + 1, ",") || isSymbol(endOfPath(at + 1) + 1, ")"))
+                && (is(endOfPath(at + 1) + 1, ",") || is(endOfPath(at + 1) + 1, ")"))
                 && tokens.get(at + 1).isLabel()) {
             return add(Kind.MODEL, at + 1);
-        } else if (isSymbol(endOfPath(at) + 1, "(") && !word.equals("FROM") && !precedesRelation(at)) {
+        } else if (is(endOfPath(at) + 1, "(") && !word.equals("FROM") && !precedesRelation(at)) {
             return add(Kind.FUNCTION, at);
         }
         return at;
@@ -268,7 +248,7 @@ public final class StatementNames {
 
     private int relationOrCall(int at) {
         boolean hasColumnList = is(at - 1, "INTO") || is(at - 1, "OVERWRITE") || is(at - 1, "LIKE");
-        if (isSymbol(endOfPath(at) + 1, "(") && !hasColumnList) {
+        if (is(endOfPath(at) + 1, "(") && !hasColumnList) {
             if (statement.dialect() == SqlDialect.POSTGRES && takesRelation(at)) {
                 var unused = relationOrCall(at + 2);
             }
@@ -287,8 +267,7 @@ public final class StatementNames {
         int next = endOfPath(call + 2) + 1;
         return switch (upper(tokens.get(call))) {
             case "TUMBLE", "HOP" -> true;
-            case "CUMULATE", "SESSION" ->
-                is(next, "PARTITION") || (isSymbol(next, ",") && isSymbol(endOfPath(next + 1) + 1, ","));
+            case "CUMULATE", "SESSION" -> is(next, "PARTITION") || (is(next, ",") && is(endOfPath(next + 1) + 1, ","));
             case "ML_PREDICT" -> is(next + 1, "MODEL");
             default -> false;
         };
@@ -306,15 +285,16 @@ public final class StatementNames {
 
     private int endOfPath(int first) {
         int at = first;
-        while (isSymbol(at + 1, ".")
-                && at + 2 < tokens.size()
-                && tokens.get(at + 2).isLabel()) {
+        while (is(at + 1, ".") && at + 2 < tokens.size() && tokens.get(at + 2).isLabel()) {
             at += 2;
         }
         return at;
     }
 
-    private static Optional<Mention> mention(SqlStatement statement, Kind kind, List<String> path, Token last) {
+    private static Optional<Mention> mention(SqlStatement statement, Written name) {
+        Kind kind = name.kind();
+        List<String> path = name.path();
+        Token last = name.last();
         if (kind == Kind.TYPE) {
             return Optional.of(
                     new Mention(new Name(kind, TypeName.qualified(path)), statement, statement.position(last)));
@@ -329,10 +309,6 @@ public final class StatementNames {
 
     private boolean is(int at, String word) {
         return at >= 0 && at < tokens.size() && tokens.get(at).is(word);
-    }
-
-    private boolean isSymbol(int at, String symbol) {
-        return at >= 0 && at < tokens.size() && tokens.get(at).is(symbol);
     }
 
     private static String upper(Token token) {

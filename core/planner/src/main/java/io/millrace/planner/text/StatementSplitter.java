@@ -16,25 +16,18 @@ final class StatementSplitter {
 
     private int at;
 
+    /** For a file whose variables are not substituted. */
+    StatementSplitter(SqlFile file, SqlDialect initial) {
+        this(new SourceText(file, file.text(), List.of(), null), initial);
+    }
+
     StatementSplitter(SourceText source, SqlDialect initial) {
         this.source = source;
-        try {
-            lex(initial);
-        } catch (Refusal e) {
-            throw SqlError.of(source, e);
-        } catch (SqlLexer.UnclosedException e) {
-            throw SqlError.at(
-                    source.file(),
-                    source.position(e.start(), e.start() + 1),
-                    String.valueOf(e.getMessage()),
-                    source.text().charAt(e.start()) == '/'
-                            ? "Close it with */."
-                            : "Close it with the same quote; a quote inside is written twice.");
-        }
+        lex(initial);
     }
 
     /** One statement at a time, since each can change the dialect of the next. */
-    private void lex(SqlDialect initial) throws SqlLexer.UnclosedException {
+    private void lex(SqlDialect initial) {
         String text = source.text();
         // Stored SQL marks each statement, whatever a SET before it says.
         boolean isStored = text.startsWith(SqlDialect.MARK) || text.contains(";\n" + SqlDialect.MARK);
@@ -46,7 +39,12 @@ final class StatementSplitter {
                 continue;
             }
             SqlDialect dialect = isStored && text.startsWith(SqlDialect.MARK, from) ? SqlDialect.POSTGRES : current;
-            List<Token> next = dialect.tokensOfStatement(text, from);
+            List<Token> next;
+            try {
+                next = dialect.tokensOfStatement(text, from);
+            } catch (Refusal e) {
+                throw SqlError.of(source, dialect, e);
+            }
             tokens.addAll(next);
             dialects.addAll(Collections.nCopies(next.size(), dialect));
             boolean hasEnd = !next.isEmpty() && next.get(next.size() - 1).is(";");
@@ -63,10 +61,8 @@ final class StatementSplitter {
     }
 
     /** The statement of the tokens that were read last. */
-    private SqlStatement statement(StatementKind kind, List<Token> own, List<SqlStatement> members) {
-        SqlDialect dialect = dialects.get(at - 1);
-        boolean isQuery = dialect == SqlDialect.POSTGRES && own.get(0).is("TABLE");
-        return new SqlStatement(isQuery ? StatementKind.QUERY : kind, dialect, source, own, members);
+    private SqlStatement statement(List<Token> own, List<SqlStatement> members) {
+        return new SqlStatement(dialects.get(at - 1), source, own, members);
     }
 
     List<SqlStatement> split() {
@@ -85,14 +81,11 @@ final class StatementSplitter {
         int first = at;
         int setBegins = beginOfSet();
         if (setBegins < 0) {
-            List<Token> own = untilSemicolon();
-            return statement(StatementKind.of(own), own, List.of());
+            return statement(untilSemicolon(), List.of());
         }
         at = setBegins;
         List<SqlStatement> members = membersUntilEnd(first);
-        List<Token> own = tokens.subList(first, at);
-        boolean runs = tokens.get(first).is("EXECUTE") || tokens.get(first).is("BEGIN");
-        return statement(runs ? StatementKind.STATEMENT_SET : StatementKind.of(own), own, members);
+        return statement(tokens.subList(first, at), members);
     }
 
     private List<Token> untilSemicolon() {
@@ -133,8 +126,7 @@ final class StatementSplitter {
                 at++;
                 return members;
             } else {
-                List<Token> own = untilSemicolon();
-                members.add(statement(StatementKind.of(own), own, List.of()));
+                members.add(statement(untilSemicolon(), List.of()));
             }
         }
         Token begin = tokens.get(first);

@@ -37,7 +37,7 @@ final class VariableSubstitution {
     static SourceText apply(SqlFile file, Map<String, String> variables) {
         VariableSubstitution substitution = new VariableSubstitution(file, variables);
         substitution.run();
-        return new SourceText(file, substitution.out.toString(), List.copyOf(substitution.replacements));
+        return new SourceText(file, substitution.out.toString(), List.copyOf(substitution.replacements), null);
     }
 
     private void run() {

@@ -1,6 +1,5 @@
 package io.millrace.conformance.database;
 
-import io.millrace.planner.ProjectDefinitions;
 import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.postgres.lexer.Lexer;
 import io.millrace.planner.postgres.syntax.TypeDefinition;
@@ -87,7 +86,7 @@ final class PostgresPort implements AutoCloseable {
                                 String.join(";", PostgresTables.types(locale)) + ";" + String.join(";", functions))),
                         SqlDialect.POSTGRES.asVariables()),
                 true);
-        return new ProjectDefinitions(all, Set.of());
+        return new ReadDefinitions(all, Set.of());
     }
 
     private String storedType(String name) {

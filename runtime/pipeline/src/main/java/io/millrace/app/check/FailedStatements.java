@@ -38,17 +38,14 @@ final class FailedStatements {
 
     /** The statement at a position as it is in its file; empty if there is none. */
     String textAt(SqlPosition position) {
-        return at(position)
-                .map(statement -> statement.file().text().substring(start(statement), end(statement)))
-                .findFirst()
-                .orElse("");
+        return at(position).map(SqlStatement::textInFile).findFirst().orElse("");
     }
 
     private Stream<SqlStatement> at(SqlPosition position) {
         return all.stream()
                 .filter(statement -> statement.file().name().equals(position.file())
                         && start(statement) <= position.offset()
-                        && position.offset() <= end(statement));
+                        && position.offset() <= statement.endOffset());
     }
 
     private void add(SqlStatement statement) {
@@ -77,7 +74,7 @@ final class FailedStatements {
         char[] text = file.text().toCharArray();
         for (SqlStatement statement : failed) {
             if (statement.file().name().equals(file.name())) {
-                int end = end(statement);
+                int end = statement.endOffset();
                 for (int i = start(statement); i < end; i++) {
                     text[i] = text[i] == '\n' ? '\n' : ' ';
                 }
@@ -88,9 +85,5 @@ final class FailedStatements {
 
     private static int start(SqlStatement statement) {
         return statement.position().offset();
-    }
-
-    private static int end(SqlStatement statement) {
-        return statement.endOffset(statement.tokens().get(statement.tokens().size() - 1));
     }
 }

@@ -21,7 +21,7 @@ import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.catalog.ProjectPlanner;
 import io.millrace.planner.functions.FunctionFolder;
-import io.millrace.planner.names.Directive;
+import io.millrace.planner.postgres.syntax.Directive;
 import io.millrace.planner.postgres.value.ViewSettings;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;

@@ -3,6 +3,7 @@ package io.millrace.app.check;
 import io.millrace.connect.Connector;
 import io.millrace.connect.ConnectorRegistry;
 import io.millrace.data.Secrets;
+import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlLexer;
@@ -74,7 +75,7 @@ final class Placeholders {
         List<Token> tokens;
         try {
             tokens = SqlLexer.tokens(file.text());
-        } catch (SqlLexer.UnclosedException e) {
+        } catch (Refusal e) {
             return; // The catalog reports it.
         }
         int start = 0;
@@ -113,7 +114,7 @@ final class Placeholders {
 
     private static boolean isOptionValue(List<Token> tokens, int index) {
         return index >= 2
-                && tokens.get(index).kind() == Token.Kind.STRING
+                && tokens.get(index).isString()
                 && tokens.get(index - 1).is("=")
                 && (tokens.get(index - 2).kind() != Token.Kind.SYMBOL
                         || tokens.get(index - 2).is("\""));

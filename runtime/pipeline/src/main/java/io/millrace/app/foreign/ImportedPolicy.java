@@ -2,8 +2,8 @@ package io.millrace.app.foreign;
 
 import io.millrace.base.SearchPath;
 import io.millrace.planner.catalog.ProjectFile;
-import io.millrace.planner.names.Directive;
 import io.millrace.planner.postgres.syntax.Clause;
+import io.millrace.planner.postgres.syntax.Directive;
 import io.millrace.planner.postgres.syntax.PolicyStatement;
 import java.util.List;
 import java.util.Set;
@@ -29,7 +29,7 @@ record ImportedPolicy(String name, boolean isRestrictive, List<String> roles, St
             String table, @Nullable List<ImportedPolicy> policies, boolean usesInputs, @Nullable ProjectFile before) {
         List<PolicyStatement> earlier = Stream.<ProjectFile>ofNullable(before)
                 .flatMap(file -> file.directives().stream())
-                .flatMap(statement -> Directive.of(statement).stream())
+                .flatMap(statement -> statement.directive().stream())
                 .flatMap(each ->
                         each instanceof Directive.Policy policy ? Stream.of(policy.statement()) : Stream.empty())
                 .toList();

@@ -9,7 +9,6 @@ import io.millrace.planner.text.SourceText;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,9 +49,8 @@ final class PrintedSql {
     List<String> relations(List<String> path, Predicate<String> exists) {
         List<Token> plain = tokens.stream().filter(token -> !token.is("only")).toList();
         SqlStatement query = new SqlStatement(
-                StatementKind.QUERY,
                 SqlDialect.POSTGRES,
-                new SourceText(new SqlFile("query", text), text, List.of()),
+                new SourceText(new SqlFile("query", text), text, List.of(), null),
                 plain,
                 List.of());
         return StatementNames.writtenUses(query).stream()

@@ -5,8 +5,8 @@ import io.millrace.data.SecretOptions;
 import io.millrace.data.Secrets;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectCatalog;
-import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.Definitions.Definition;
+import io.millrace.planner.text.FileName;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.StatementKind;
@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the graph of a project from the names in its SQL. It needs no plan, so it includes pipelines that cannot run. */
@@ -141,26 +140,12 @@ final class CatalogOutline {
                             ? view(definition)
                             : relation(use.name().text(), definition));
         }
-        for (String path : namedFiles(statement)) {
+        for (FileName file : FileName.in(statement.tokens())) {
+            String path = file.path();
             String name = path.replaceFirst("/+$", "").replaceFirst(".*/", "");
             inputs.add(add("file " + name + " " + Integer.toHexString(path.hashCode()), name, false, "filesystem"));
         }
         return inputs;
-    }
-
-    /** The paths in {@code FROM 'sales.csv'} and the like. */
-    private static List<String> namedFiles(SqlStatement statement) {
-        List<Token> tokens = statement.tokens();
-        List<String> found = new ArrayList<>();
-        for (int i = 2; i < tokens.size(); i++) {
-            if (tokens.get(i).kind() == Token.Kind.STRING
-                    && Stream.of("FROM", "JOIN", "TABLE").anyMatch(tokens.get(i - 1)::is)
-                    && Stream.of("DISTINCT", "METADATA").noneMatch(tokens.get(i - 2)::is)
-                    && tokens.get(i).value().matches(".*[./].*")) {
-                found.add(tokens.get(i).value());
-            }
-        }
-        return found;
     }
 
     private @Nullable Definition resolve(Mention use) {
@@ -176,8 +161,7 @@ final class CatalogOutline {
         if (definition == null) {
             return add("undefined " + name, name, false, null);
         }
-        String connector =
-                StatementNames.option(definition.create(), "connector").orElse(null);
+        String connector = definition.create().option("connector").orElse(null);
         boolean isServed =
                 definition.isMaintained() || definition.isEditable() || ServedOptions.IDENTIFIER.equals(connector);
         Definition first = catalog.definitions().relations().stream()
@@ -222,14 +206,9 @@ final class CatalogOutline {
 
     /** As it is written, since the values of variables may be secret. */
     private ProjectOutline.Statement shown(SqlStatement statement) {
-        List<Token> tokens = statement.tokens();
-        String sql = statement
-                .file()
-                .text()
-                .substring(statement.position().offset(), statement.endOffset(tokens.get(tokens.size() - 1)));
         return new ProjectOutline.Statement(
                 paths.getOrDefault(statement.file().name(), statement.file().name()),
                 statement.position().line(),
-                SecretOptions.hideInSql(Secrets.hide(sql)));
+                SecretOptions.hideInSql(Secrets.hide(statement.textInFile())));
     }
 }

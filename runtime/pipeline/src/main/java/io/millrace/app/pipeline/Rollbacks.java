@@ -1,6 +1,7 @@
 package io.millrace.app.pipeline;
 
 import io.millrace.data.MillraceException;
+import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.SqlLexer;
@@ -108,7 +109,7 @@ final class Rollbacks {
     private static List<String> tokens(String text) {
         try {
             return SqlLexer.tokens(text).stream().map(Token::text).toList();
-        } catch (SqlLexer.UnclosedException e) {
+        } catch (Refusal e) {
             return List.of(text);
         }
     }

@@ -5,11 +5,9 @@ import static io.millrace.optimizer.logical.Lists.map;
 import io.millrace.kafka.ServedIndex;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
-import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.syntax.IndexDefinition;
-import io.millrace.planner.postgres.syntax.TableDefinition;
+import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.text.FileSchema;
-import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlWarning;
 import io.millrace.serve.table.TableDescriptor;
@@ -83,17 +81,11 @@ public final class ProjectIndexes {
     }
 
     private static List<ServedIndex> ofConstraints(SqlStatement create) {
-        try {
-            return create.dialect() != SqlDialect.POSTGRES
-                    ? List.of()
-                    : TableDefinition.parse(FileSchema.tokensOf(create)).constraints().stream()
-                            .filter(each -> each.kind().isUnique())
-                            .map(each -> toServed(
-                                    each.name(), map(each.keys(), key -> new IndexDefinition.Key(key, false)), true))
-                            .toList();
-        } catch (Refusal e) {
-            return List.of(); // its file reports it
-        }
+        return create.syntaxAs(Statement.CreateTable.class).stream()
+                .flatMap(table -> table.definition().constraints().stream())
+                .filter(each -> each.kind().isUnique())
+                .map(each -> toServed(each.name(), map(each.keys(), key -> new IndexDefinition.Key(key, false)), true))
+                .toList();
     }
 
     /** Of those that cannot be built. */

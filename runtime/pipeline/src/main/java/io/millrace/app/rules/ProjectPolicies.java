@@ -9,15 +9,14 @@ import io.millrace.kafka.ServedFormat;
 import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
-import io.millrace.planner.names.Directive;
 import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Directive;
 import io.millrace.planner.postgres.syntax.PolicyStatement;
 import io.millrace.planner.postgres.value.ViewSettings;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.StatementNames;
 import io.millrace.serve.table.RowPolicies;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.policy.PolicyBinder;
@@ -85,7 +84,7 @@ public final class ProjectPolicies {
         }
 
         public SqlError error(String reason, String hint) {
-            return SqlError.in(statement, statement.tokens().get(0), reason, hint);
+            return statement.error(reason, hint);
         }
     }
 
@@ -96,8 +95,7 @@ public final class ProjectPolicies {
         for (Definitions.Definition table : catalog.definitions().relations()) {
             String name = table.place().name().text();
             if (table.isServed() || (table.isEditable() && table.isInUse())) {
-                topicsByTable.put(
-                        name, StatementNames.option(table.create(), "topic").orElse(ServedFormat.topic(name)));
+                topicsByTable.put(name, table.create().option("topic").orElse(ServedFormat.topic(name)));
             }
         }
         List<Declared> before = previous == null ? List.of() : previous.declared;
@@ -185,7 +183,7 @@ public final class ProjectPolicies {
         List<Declared> found = new ArrayList<>();
         SearchPath path = SearchPath.DEFAULT;
         for (SqlStatement statement : file.directives()) {
-            Directive directive = Directive.of(statement).orElseThrow();
+            Directive directive = statement.directive().orElseThrow();
             if (directive instanceof Directive.SetPath set) {
                 path = set.path();
             } else if (directive instanceof Directive.Policy policy) {

@@ -8,7 +8,7 @@ import io.millrace.base.privileges.Roles;
 import io.millrace.data.NearestName;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
-import io.millrace.planner.names.Directive;
+import io.millrace.planner.postgres.syntax.Directive;
 import io.millrace.planner.postgres.syntax.PrivilegeStatement;
 import io.millrace.planner.postgres.syntax.PrivilegeStatement.Scope;
 import io.millrace.planner.text.SqlError;
@@ -39,7 +39,7 @@ public final class ProjectPrivileges {
     /** @param targets one for each object of a {@link PrivilegeStatement.Change} */
     public record Declared(ProjectFile file, SqlStatement statement, PrivilegeStatement parsed, List<Target> targets) {
         SqlError error(String reason, String hint) {
-            return SqlError.in(statement, statement.tokens().get(0), reason, hint);
+            return statement.error(reason, hint);
         }
 
         /** The roles and users that it names, besides one that it creates. */
@@ -108,7 +108,7 @@ public final class ProjectPrivileges {
         List<Declared> found = new ArrayList<>();
         SearchPath path = SearchPath.DEFAULT;
         for (SqlStatement statement : file.directives()) {
-            Directive directive = Directive.of(statement).orElseThrow();
+            Directive directive = statement.directive().orElseThrow();
             if (directive instanceof Directive.SetPath set) {
                 path = set.path();
             } else if (directive instanceof Directive.Privileges privileges) {

@@ -3,15 +3,16 @@ package io.millrace.app.rules;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.syntax.Reference;
+import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.syntax.TableConstraint;
 import io.millrace.planner.postgres.syntax.TableDefinition;
 import io.millrace.planner.text.Definitions;
-import io.millrace.planner.text.FileSchema;
 import io.millrace.planner.text.SqlDialect;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -30,20 +31,19 @@ public final class ProjectReferences {
         for (Definitions.Definition table : editable) {
             String name = table.place().name().text();
             try {
-                if (table.create().dialect() == SqlDialect.POSTGRES
-                        && table.create().tokens().stream().anyMatch(token -> token.is("references"))) {
-                    enforced(parse(table))
-                            .forEach(key -> keys.computeIfAbsent(parentOf(name, key), first -> new ArrayList<>())
-                                    .add(new Key(name, key)));
-                }
+                parse(table).stream()
+                        .flatMap(ProjectReferences::enforced)
+                        .forEach(key -> keys.computeIfAbsent(parentOf(name, key), first -> new ArrayList<>())
+                                .add(new Key(name, key)));
             } catch (Refusal e) {
                 // Its file reports it.
             }
         }
     }
 
-    private static TableDefinition parse(Definitions.Definition table) {
-        return TableDefinition.parse(FileSchema.tokensOf(table.create()));
+    /** Empty for a table in Flink's dialect, and for one with a syntax error. */
+    private static Optional<TableDefinition> parse(Definitions.Definition table) {
+        return table.create().syntaxAs(Statement.CreateTable.class).map(Statement.CreateTable::definition);
     }
 
     public static Stream<TableConstraint> enforced(TableDefinition table) {
@@ -85,7 +85,7 @@ public final class ProjectReferences {
         } else if (parent.create().dialect() != SqlDialect.POSTGRES) {
             return; // each write checks it
         }
-        TableDefinition definition = parse(parent);
+        TableDefinition definition = ((Statement.CreateTable) parent.create().syntax()).definition();
         Reference reference = key.reference();
         Set<String> wanted = Set.copyOf(
                 reference.columns().isEmpty()

@@ -116,7 +116,7 @@ public final class ProjectRelationFacts {
                         && !each.isServed())
                 .map(each -> digest(each.create().tokens().stream()
                         .dropWhile(token -> !token.is("WITH"))
-                        .filter(token -> token.kind() == Token.Kind.STRING)
+                        .filter(token -> token.isString())
                         .map(Token::value)
                         .sorted()))
                 .forEach(options -> byOptions
@@ -139,7 +139,7 @@ public final class ProjectRelationFacts {
         return definitions.values().stream()
                 .flatMap(List::stream)
                 .filter(each -> each.isServed() || each.isEditable())
-                .flatMap(each -> StatementNames.option(each.create(), "topic").stream())
+                .flatMap(each -> each.create().option("topic").stream())
                 .collect(Collectors.toSet());
     }
 
@@ -163,7 +163,7 @@ public final class ProjectRelationFacts {
                         .filter(each -> each.create().kind() != StatementKind.CREATE_VIEW)
                         .flatMap(each -> {
                             List<String> own = each.statements().stream()
-                                    .flatMap(statement -> StatementNames.option(statement, key).stream())
+                                    .flatMap(statement -> statement.option(key).stream())
                                     .toList();
                             return !own.isEmpty() || each.create().kind() != StatementKind.CREATE_TABLE
                                     ? own.stream()

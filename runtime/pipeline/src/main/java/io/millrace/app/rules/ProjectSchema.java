@@ -4,13 +4,10 @@ import io.millrace.planner.TypeStatements;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.postgres.RowBinder;
-import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.syntax.SequenceOptions;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.text.Definitions;
-import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.StatementKind;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,16 +24,11 @@ public record ProjectSchema(
     public static ProjectSchema of(ProjectCatalog catalog) {
         Map<String, Statement.CreateFunction> functions = new HashMap<>();
         for (Definitions.Definition definition : catalog.definitions().all()) {
-            SqlStatement create = definition.create();
-            try {
-                if (definition.statements().size() == 1
-                        && create.kind() == StatementKind.CREATE_FUNCTION
-                        && create.dialect() == SqlDialect.POSTGRES
-                        && create.syntax() instanceof Statement.CreateFunction function) {
-                    functions.put(function.name(), function);
-                }
-            } catch (Refusal e) {
-                // Its file reports it.
+            if (definition.statements().size() == 1 && definition.create().isSqlFunction()) {
+                definition
+                        .create()
+                        .syntaxAs(Statement.CreateFunction.class)
+                        .ifPresent(function -> functions.put(function.name(), function));
             }
         }
         Map<String, Sequence> sequences = new TreeMap<>();

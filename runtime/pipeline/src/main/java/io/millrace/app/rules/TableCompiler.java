@@ -9,11 +9,11 @@ import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.syntax.Clause;
 import io.millrace.planner.postgres.syntax.ColumnDefinition;
 import io.millrace.planner.postgres.syntax.Expr;
+import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.syntax.TableConstraint;
 import io.millrace.planner.postgres.syntax.TableDefinition;
 import io.millrace.planner.postgres.syntax.TypeDefinition;
 import io.millrace.planner.postgres.syntax.TypeName;
-import io.millrace.planner.text.FileSchema;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
@@ -73,9 +73,9 @@ public final class TableCompiler {
         TableCompiler compiler = new TableCompiler(project, table);
         if (create.dialect() == SqlDialect.POSTGRES) {
             try {
-                compiler.add(TableDefinition.parse(FileSchema.tokensOf(create)));
+                compiler.add(((Statement.CreateTable) create.syntax()).definition());
             } catch (Refusal e) {
-                throw SqlError.of(create.source(), e);
+                throw SqlError.of(create.source(), create.dialect(), e);
             }
         } else {
             compiler.columns.addAll(Collections.nCopies(table.columns().size(), TableRules.Column.PLAIN));

@@ -16,10 +16,13 @@ import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.postgres.lexer.Refusal;
+import io.millrace.planner.postgres.syntax.Clause;
+import io.millrace.planner.postgres.syntax.Directive;
 import io.millrace.planner.postgres.syntax.SchemaStatement;
 import io.millrace.planner.postgres.syntax.TableConstraint;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.Definitions.Definition;
+import io.millrace.planner.text.FileSchema;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
@@ -44,7 +47,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -71,26 +73,7 @@ final class DefinitionFiles {
     ProjectEdits.Defined run(String written, ProjectEdits.DdlClient client) {
 
         try {
-            SqlDialect dialect = ClientText.isAboutIndex(written)
-                    ? SqlDialect.POSTGRES
-                    : SqlDialect.of(factory.project().variables());
-            if (ClientText.isAboutPrivileges(written)) {
-                return new PrivilegeDdl(factory, files, client).run(written);
-            }
-            ClientText given = ClientText.of(written, dialect);
-            if (given.isAboutPolicy()) {
-                return new PolicyDdl(factory, files, client).run(written);
-            }
-            if (given.schemaStatement().orElse(null) instanceof SchemaStatement.AlterTable) {
-                given = ClientText.of(
-                        new SchemaDdl(files.catalog(), files, written).qualified(client.searchPath()), dialect);
-            }
-            Optional<SchemaStatement> change = given.schemaStatement();
-            if (change.isPresent()) {
-                return new TableDdl(factory, this, files, client).run(change.get(), given.sql());
-            }
-            List<String> parts = given.statements();
-            return parts.size() > 1 ? drop(parts, client) : define(parts.get(0), client);
+            return run(ClientText.read(written, SqlDialect.of(factory.project().variables())), client);
         } catch (Refusal e) {
             throw new SqlFailure(
                     SqlState.MALFORMED_QUERY,
@@ -100,7 +83,9 @@ final class DefinitionFiles {
         } catch (IOException e) {
             throw new SqlFailure(SqlState.IO_ERROR, "the project's folder cannot be changed: " + e);
         } catch (SqlError e) {
-            throw new SqlFailure(SqlState.MALFORMED_QUERY, String.valueOf(e.getMessage()), e.hint());
+            throw e.position().file().equals(ClientText.FILE)
+                    ? located(e, written, 0)
+                    : new SqlFailure(SqlState.MALFORMED_QUERY, String.valueOf(e.getMessage()), e.hint());
         } catch (MillraceException e) {
             throw new SqlFailure(SqlState.SQL_UNAVAILABLE, String.valueOf(e.getMessage()), e.hint());
         } catch (BrokerException e) {
@@ -108,14 +93,55 @@ final class DefinitionFiles {
         }
     }
 
+    private ProjectEdits.Defined run(SqlStatement written, ProjectEdits.DdlClient client) throws IOException {
+        Directive directive = written.directive().orElse(null);
+        if (directive instanceof Directive.Privileges privileges) {
+            return new PrivilegeDdl(factory, files, client).run(privileges.statement());
+        } else if (directive instanceof Directive.Policy policy) {
+            return new PolicyDdl(factory, files, client).run(policy.statement(), written);
+        } else if (directive instanceof Directive.CreateSchema schema) {
+            return new SchemaDdl(files).create(schema, written.dialect());
+        } else if (directive instanceof Directive.DropSchema schema) {
+            return new SchemaDdl(files).drop(schema, new DropDdl(factory, files, client));
+        }
+        SchemaStatement change = FileSchema.changeOf(written).orElse(null);
+        if (change != null) {
+            if (!(change instanceof SchemaStatement.NoEffect)) {
+                ClientDdl.requirePlain(written.file());
+            }
+            SqlStatement statement =
+                    change instanceof SchemaStatement.AlterTable ? qualified(written, client) : written;
+            return new TableDdl(factory, this, files, client)
+                    .run(
+                            statement.equals(written)
+                                    ? change
+                                    : FileSchema.changeOf(statement).orElseThrow(),
+                            new Clause(statement.tokens()).sql());
+        }
+        List<SqlStatement> parts = ClientText.parts(written).stream()
+                .map(part -> qualified(part, client))
+                .toList();
+        if (written.isAboutType()) {
+            return new TypeDdl(factory, files, client).run(parts.getFirst());
+        }
+        List<ClientDdl> all = parts.stream().map(ClientDdl::of).toList();
+        return all.getFirst().action() == ClientDdl.Action.DROP
+                ? drop(all, client)
+                : define(all.getFirst(), parts.getFirst().file().text(), client);
+    }
+
+    /** A statement with the schemas that its names have under the client's search path, since its file will have no such path. */
+    private SqlStatement qualified(SqlStatement statement, ProjectEdits.DdlClient client) {
+        return files.catalog().names().qualify(statement, client.searchPath());
+    }
+
     /** Drops a list whole or not at all. */
-    private ProjectEdits.Defined drop(List<String> drops, ProjectEdits.DdlClient client) throws IOException {
+    private ProjectEdits.Defined drop(List<ClientDdl> drops, ProjectEdits.DdlClient client) throws IOException {
         ProjectCatalog catalog = files.catalog();
         List<Definition> dropped = new ArrayList<>();
         List<String> names = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
-        for (String drop : drops) {
-            ClientDdl ddl = parse(new SchemaDdl(catalog, files, drop).qualified(client.searchPath()));
+        for (ClientDdl ddl : drops) {
             Definition existing = find(catalog, ddl.kind(), ddl.name());
             names.add(existing == null ? ddl.name() : nameOf(existing));
             if (existing == null) {
@@ -137,26 +163,12 @@ final class DefinitionFiles {
         return skipped(ddl, SqlState.UNKNOWN_TABLE, ddl.kind().noun() + " \"" + ddl.name() + "\" does not exist");
     }
 
-    private ProjectEdits.Defined define(String written, ProjectEdits.DdlClient client) throws IOException {
+    private ProjectEdits.Defined define(ClientDdl ddl, String text, ProjectEdits.DdlClient client) throws IOException {
         ProjectCatalog catalog = files.catalog();
-        SchemaDdl schemas = new SchemaDdl(catalog, files, written);
-        Optional<ProjectEdits.Defined> schema = schemas.run(() -> new DropDdl(factory, files, client));
-        if (schema.isPresent()) {
-            return schema.get();
-        }
-        String text = schemas.qualified(client.searchPath());
-        Optional<SqlStatement> type = ClientText.of(
-                        text, SqlDialect.of(factory.project().variables()))
-                .typeStatement();
-        if (type.isPresent()) {
-            return new TypeDdl(factory, files, client).run(type.get());
-        }
-        ClientDdl ddl = parse(text);
         Definition existing = find(catalog, ddl.kind(), ddl.name());
         if (ddl.action() == ClientDdl.Action.CREATE || ddl.action() == ClientDdl.Action.REPLACE) {
             return create(ddl, text, catalog, existing, client);
-        } else if (ddl.action() == ClientDdl.Action.DROP) {
-            return drop(List.of(written), client);
+
         } else if (existing == null) {
             return missing(ddl);
         }
@@ -165,14 +177,6 @@ final class DefinitionFiles {
         }
         rename(ddl, catalog, existing, client);
         return new ProjectEdits.Defined(nameOf(existing), List.of());
-    }
-
-    private ClientDdl parse(String text) {
-        try {
-            return ClientDdl.parse(text, factory.project().variables());
-        } catch (SqlError e) {
-            throw located(e, text, 0);
-        }
     }
 
     private static SqlFailure located(SqlError error, String text, int shift) {

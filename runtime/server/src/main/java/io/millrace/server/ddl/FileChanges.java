@@ -12,7 +12,6 @@ import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.StatementKind;
-import io.millrace.planner.text.StatementNames;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.server.catalog.Step;
@@ -37,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Adds a statement's changes to the draft of its transaction. Methods throw {@code SqlFailure}. */
 final class FileChanges {
+
+    /** Begins a file in PostgreSQL's dialect, whatever that of the project is. */
+    static final String DIALECT = "SET '" + SqlDialect.KEY + "' = 'postgres';\n";
 
     private final ProjectPipelineFactory factory;
     private final FileLocks locks;
@@ -86,6 +88,18 @@ final class FileChanges {
         return file(path, "");
     }
 
+    /** A file's text with other statements in place of one. Later statements have to be replaced first. */
+    static String replaced(String text, SqlStatement old, List<String> statements) {
+        String rest = text.substring(old.endOffset());
+        return text.substring(0, old.position().offset())
+                + (statements.isEmpty() ? rest.replaceFirst("^\\s*;\\n?", "") : String.join(";\n", statements) + rest);
+    }
+
+    /** The deletion of the file if nothing is left of it. */
+    ProjectFile fileUnlessEmpty(String path, String text) {
+        return text.replace(DIALECT, "").isBlank() ? deleted(path) : file(path, text);
+    }
+
     /** A file with one more statement, in PostgreSQL's dialect. */
     ProjectFile appended(ProjectFile file, String statement) {
         String text = file.source().text().stripTrailing();
@@ -96,9 +110,7 @@ final class FileChanges {
                         readable(file(file.path(), longer + "SELECT 1")).script())
                 .statements();
         boolean isPostgres = probe.get(probe.size() - 1).dialect() == SqlDialect.POSTGRES;
-        return file(
-                file.path(),
-                longer + (isPostgres ? "" : "SET '" + SqlDialect.KEY + "' = 'postgres';\n") + statement + ";\n");
+        return file(file.path(), longer + (isPostgres ? "" : DIALECT) + statement + ";\n");
     }
 
     /** Throws the error of a file that has one. */
@@ -152,11 +164,11 @@ final class FileChanges {
         ProjectFile file = catalog.fileOf(definition);
         requireUnchanged(file);
         boolean isAlone = definition.create().kind() == StatementKind.CREATE_TYPE
-                ? TypeDdl.isAlone(definition)
+                ? ClientDdl.isAlone(definition.statements().toArray(SqlStatement[]::new))
                 : ClientDdl.isAlone(definition.create());
         if (!isAlone
                 || (definition.isMaintained()
-                        && StatementNames.option(definition.create(), "topic").isPresent())) {
+                        && definition.create().option("topic").isPresent())) {
             throw new SqlFailure(
                     SqlState.NOT_SUPPORTED,
                     file.path() + " holds more than a plain definition of \"" + DefinitionFiles.nameOf(definition)

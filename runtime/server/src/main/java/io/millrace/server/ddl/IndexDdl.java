@@ -26,7 +26,6 @@ import java.util.function.Function;
 
 /** Runs a client's {@code CREATE INDEX} and {@code DROP INDEX}, and has indexes follow the changes of their tables. For one statement. */
 record IndexDdl(ProjectPipelineFactory factory, FileChanges files, ProjectEdits.DdlClient client) {
-    private static final String DIALECT = "SET '" + SqlDialect.KEY + "' = 'postgres';\n";
 
     private List<ProjectIndexes.Created> all() {
         return new ProjectIndexes(files.catalog()).created();
@@ -67,7 +66,7 @@ record IndexDdl(ProjectPipelineFactory factory, FileChanges files, ProjectEdits.
             return List.of("No index is built: " + e.getMessage()); // a migration can do without it
         }
         String stem = index.qualifiedName().replaceAll("[^\\w.]|^[._]", "x");
-        String dialect = SqlDialect.of(factory.project().variables()) == SqlDialect.POSTGRES ? "" : DIALECT;
+        String dialect = SqlDialect.of(factory.project().variables()) == SqlDialect.POSTGRES ? "" : FileChanges.DIALECT;
         files.write(files.file(
                 files.freePath(stem.substring(0, Math.min(100, stem.length()))), dialect + index.sql() + ";\n"));
         files.draft().indexed.add(name);
@@ -126,22 +125,15 @@ record IndexDdl(ProjectPipelineFactory factory, FileChanges files, ProjectEdits.
                 SqlStatement old = index.statement();
                 String text =
                         texts.getOrDefault(index.file(), index.file().source().text());
-                String rest = text.substring(
-                        old.endOffset(old.tokens().get(old.tokens().size() - 1)));
-                texts.put(
-                        index.file(),
-                        text.substring(0, old.position().offset())
-                                + next.map(each -> (old.dialect() == SqlDialect.FLINK
-                                                        ? each.sql().replace('"', '`')
-                                                        : each.sql())
-                                                + rest)
-                                        .orElse(rest.replaceFirst("^\\s*;\\n?", "")));
+                List<String> sql = next.stream()
+                        .map(each ->
+                                old.dialect() == SqlDialect.FLINK ? each.sql().replace('"', '`') : each.sql())
+                        .toList();
+                texts.put(index.file(), FileChanges.replaced(text, old, sql));
             }
         }
         return texts.entrySet().stream()
-                .map(edit -> edit.getValue().replace(DIALECT, "").isBlank()
-                        ? files.deleted(edit.getKey().path())
-                        : files.file(edit.getKey().path(), edit.getValue()))
+                .map(edit -> files.fileUnlessEmpty(edit.getKey().path(), edit.getValue()))
                 .toList();
     }
 }

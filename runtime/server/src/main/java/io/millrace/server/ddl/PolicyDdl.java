@@ -4,13 +4,14 @@ import io.millrace.app.rules.ProjectPolicies;
 import io.millrace.app.rules.Protection;
 import io.millrace.base.RowPolicy;
 import io.millrace.base.SearchPath;
-import io.millrace.planner.ClientText;
+import io.millrace.planner.ClientDdl;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Clause;
 import io.millrace.planner.postgres.syntax.PolicyStatement;
 import io.millrace.planner.postgres.value.ViewSettings;
-import io.millrace.planner.text.SqlDialect;
+import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableDescriptor;
@@ -60,8 +61,7 @@ final class PolicyDdl {
         }
     }
 
-    ProjectEdits.Defined run(String text) throws IOException {
-        PolicyStatement statement = PolicyStatement.parse(text, 0);
+    ProjectEdits.Defined run(PolicyStatement statement, SqlStatement text) throws IOException {
         String table = policies.tableOf(statement, client.searchPath());
         List<ProjectPolicies.Declared> same = policies.of(table).stream()
                 .filter(each -> hasName(each, statement.name()))
@@ -95,12 +95,12 @@ final class PolicyDdl {
         return "policy \"" + statement.name() + "\" for table \"" + table + "\"";
     }
 
-    private void create(PolicyStatement statement, String table, String text) throws IOException {
+    private void create(PolicyStatement statement, String table, SqlStatement text) throws IOException {
+        ClientDdl.requirePlain(text.file());
         check(statement, table, client.searchPath());
         files.write(files.file(
                 files.freePath(table.replaceAll("[^\\w.-]", "_") + "_policy"),
-                settings(client.searchPath(), null)
-                        + ClientText.of(text, SqlDialect.POSTGRES).plainSql() + ";\n"));
+                settings(client.searchPath(), null) + new Clause(text.tokens()).sql() + ";\n"));
     }
 
     /** Replaces the policy's file, so that no reader finds the table without the policy, or with both versions. */
@@ -174,7 +174,8 @@ final class PolicyDdl {
                 ? ""
                 : schemas.stream().map(Token::literal).collect(Collectors.joining(", ", "SET search_path = ", ";\n"));
         // The file is in the dialect in which the statement was read, so that it is cut into the same tokens.
-        return "SET '" + SqlDialect.KEY + "' = 'postgres';\n" + path
+        return FileChanges.DIALECT
+                + path
                 + (zone == null ? "" : "SET '" + ViewSettings.ZONE + "' = " + Token.literal(zone) + ";\n");
     }
 

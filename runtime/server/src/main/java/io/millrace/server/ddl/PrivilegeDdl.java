@@ -42,8 +42,7 @@ final class PrivilegeDdl {
         this.client = client;
     }
 
-    ProjectEdits.Defined run(String text) throws IOException {
-        PrivilegeStatement statement = PrivilegeStatement.parse(text, 0);
+    ProjectEdits.Defined run(PrivilegeStatement statement) throws IOException {
         if (statement instanceof PrivilegeStatement.NoEffect none) {
             if (none.isAboutColumns()) {
                 throw new SqlFailure(SqlState.NOT_SUPPORTED, none.reason(), none.hint());

@@ -5,11 +5,9 @@ import io.millrace.app.rules.ProjectPrivileges;
 import io.millrace.app.rules.ProjectPrivileges.Declared;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
-import io.millrace.planner.names.Directive;
+import io.millrace.planner.postgres.syntax.Directive;
 import io.millrace.planner.postgres.syntax.PrivilegeStatement;
 import io.millrace.planner.postgres.syntax.PrivilegeStatement.Change;
-import io.millrace.planner.text.SqlDialect;
-import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.server.running.ProjectPipelineFactory;
 import java.io.IOException;
@@ -28,7 +26,6 @@ import java.util.stream.Stream;
 /** Edits the statements about privileges where they stand, and adds new ones to {@code access.sql}. For one statement of a client. */
 final class PrivilegeFiles {
     private static final List<String> HOMES = List.of("access", "privileges");
-    private static final String DIALECT = "SET '" + SqlDialect.KEY + "' = 'postgres';\n";
 
     private final FileChanges files;
     private final ProjectCatalog catalog;
@@ -124,12 +121,11 @@ final class PrivilegeFiles {
 
                 String text = texts.getOrDefault(
                         each.file().path(), each.file().source().text());
-                texts.put(each.file().path(), replaced(text, each.statement(), next.get()));
+                texts.put(each.file().path(), FileChanges.replaced(text, each.statement(), next.get()));
             }
         }
         Map<String, ProjectFile> changed = new LinkedHashMap<>();
-        texts.forEach((path, text) ->
-                changed.put(path, text.replace(DIALECT, "").isBlank() ? files.deleted(path) : files.file(path, text)));
+        texts.forEach((path, text) -> changed.put(path, files.fileUnlessEmpty(path, text)));
         if (!added.isEmpty()) {
             ProjectFile home = home();
             home = changed.getOrDefault(home.path(), home);
@@ -137,16 +133,10 @@ final class PrivilegeFiles {
             changed.put(
                     home.path(),
                     home.source().text().isBlank()
-                            ? files.file(home.path(), DIALECT + sql + ";\n")
+                            ? files.file(home.path(), FileChanges.DIALECT + sql + ";\n")
                             : files.appended(home, sql));
         }
         return List.copyOf(changed.values());
-    }
-
-    private static String replaced(String text, SqlStatement old, List<String> statements) {
-        String rest = text.substring(old.endOffset(old.tokens().get(old.tokens().size() - 1)));
-        return text.substring(0, old.position().offset())
-                + (statements.isEmpty() ? rest.replaceFirst("^\\s*;\\n?", "") : String.join(";\n", statements) + rest);
     }
 
     /** A file of that name may be about something else, such as an access log. */
@@ -172,7 +162,7 @@ final class PrivilegeFiles {
         return Objects.requireNonNull(file.script()).statements().stream()
                         .allMatch(each -> each.kind() == StatementKind.SET)
                 && file.directives().stream()
-                        .map(each -> Directive.of(each).orElseThrow())
+                        .map(each -> each.directive().orElseThrow())
                         .allMatch(each -> each instanceof Directive.Privileges
                                 || each instanceof Directive.Policy
                                 || each instanceof Directive.SetPath);

@@ -4,10 +4,9 @@ import io.millrace.base.SearchPath;
 import io.millrace.planner.ClientDdl;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
-import io.millrace.planner.names.Directive;
 import io.millrace.planner.names.ProjectNames;
-import io.millrace.planner.text.Script;
-import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.postgres.syntax.Directive;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.StatementNames;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.text.SqlFailure;
@@ -15,57 +14,32 @@ import io.millrace.sql.text.SqlState;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 
-/** Runs a client's {@code CREATE SCHEMA} and {@code DROP SCHEMA}, and applies its search path to other DDL. */
+/** Runs a client's {@code CREATE SCHEMA} and {@code DROP SCHEMA}. */
 final class SchemaDdl {
     private final ProjectCatalog catalog;
     private final FileChanges files;
-    private final String text;
-    private final List<SqlStatement> statements;
 
-    SchemaDdl(ProjectCatalog catalog, FileChanges files, String text) {
-        this.catalog = catalog;
+    SchemaDdl(FileChanges files) {
+        this.catalog = files.catalog();
         this.files = files;
-        this.text = text;
-        // A client's variables are not substituted.
-        Script script = files.file("statement", text.replace("${", "$${")).script();
-        this.statements = script == null ? List.of() : script.statements();
-    }
-
-    /** The statement with the schemas that its names have under a search path, since its file will have no such path. */
-    String qualified(SearchPath path) {
-        return statements.size() == 1 ? catalog.names().qualify(statements.get(0), path) : text;
-    }
-
-    /** Empty unless the statement is about a schema. */
-    Optional<ProjectEdits.Defined> run(Supplier<DropDdl> cascade) throws IOException {
-        Directive directive =
-                statements.size() == 1 ? Directive.of(statements.get(0)).orElse(null) : null;
-        if (directive instanceof Directive.CreateSchema create) {
-            return Optional.of(create(create));
-        }
-        return directive instanceof Directive.DropSchema drop
-                ? Optional.of(drop(drop, cascade.get()))
-                : Optional.empty();
     }
 
     private boolean exists(String schema) {
         return schema.equals(SearchPath.PUBLIC) || catalog.names().schemas().contains(schema);
     }
 
-    private ProjectEdits.Defined create(Directive.CreateSchema schema) throws IOException {
+    ProjectEdits.Defined create(Directive.CreateSchema schema, SqlDialect dialect) throws IOException {
         if (exists(schema.name())) {
             return skipped(schema.name(), schema.isConditional(), SqlState.DUPLICATE_SCHEMA, "already exists");
         }
-        String name = statements.get(0).dialect().quoted(schema.name());
+        String name = dialect.quoted(schema.name());
         files.write(files.file(files.freePath(schema.name()), "CREATE SCHEMA " + name + ";\n"));
         return new ProjectEdits.Defined(schema.name(), List.of());
     }
 
-    private ProjectEdits.Defined drop(Directive.DropSchema schema, DropDdl cascade) throws IOException {
+    ProjectEdits.Defined drop(Directive.DropSchema schema, DropDdl cascade) throws IOException {
         String name = schema.name();
         if (!exists(name)) {
             return skipped(name, schema.isConditional(), SqlState.UNKNOWN_SCHEMA, "does not exist");

@@ -13,10 +13,10 @@ import io.millrace.planner.postgres.syntax.ColumnDefinition;
 import io.millrace.planner.postgres.syntax.Notice;
 import io.millrace.planner.postgres.syntax.SchemaStatement;
 import io.millrace.planner.postgres.syntax.SequenceOptions;
+import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.syntax.TableConstraint;
 import io.millrace.planner.postgres.syntax.TableDefinition;
 import io.millrace.planner.text.Definitions.Definition;
-import io.millrace.planner.text.FileSchema;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.server.running.ProjectPipelineFactory;
 import io.millrace.sql.edit.ProjectEdits;
@@ -139,7 +139,7 @@ final class TableDdl {
     }
 
     static TableDefinition parse(Definition table) {
-        return TableDefinition.parse(FileSchema.tokensOf(table.create()));
+        return ((Statement.CreateTable) table.create().syntax()).definition();
     }
 
     private void alter(Definition table, Consumer<TableDefinition> change, String text) throws IOException {
@@ -154,7 +154,7 @@ final class TableDdl {
         }
         ClientTransaction.lock(client, name);
         files.requireUnchanged(own);
-        TableDefinition altered = parse(table);
+        TableDefinition altered = parse(table).copy();
         List<TableConstraint> before = altered.constraints();
         Map<String, String> columns = altered.alter(change);
         altered.ensureKey();

@@ -1,6 +1,7 @@
 package io.millrace.server.ddl;
 
 import io.millrace.base.SearchPath;
+import io.millrace.planner.ClientDdl;
 import io.millrace.planner.TypeStatements;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.text.Definitions.Definition;
@@ -13,20 +14,23 @@ import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.io.IOException;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /** Runs a client's {@code CREATE}, {@code ALTER} or {@code DROP} of a type, a domain or a collation. */
 record TypeDdl(ProjectPipelineFactory factory, FileChanges files, ProjectEdits.DdlClient client) {
     ProjectEdits.Defined run(SqlStatement statement) throws IOException {
+        ClientDdl.requirePlain(statement.file());
+        if (statement.kind() == StatementKind.DROP && statement.afterName().is(",")) {
+            throw statement.error("A list of types is not supported", "Drop one at a time.");
+        }
         ProjectCatalog catalog = files.catalog();
         SqlStatement resolved = catalog.names().resolve(statement, SearchPath.DEFAULT);
         StatementNames.Mention subject = StatementNames.subject(resolved).orElseThrow();
         String name = subject.name().text();
         Definition existing = catalog.definitions().resolve(subject).orElse(null);
         boolean creates = statement.kind() == StatementKind.CREATE_TYPE;
-        if (existing == null && !creates && statement.hasLeading("IF")) {
+        if (existing == null && !creates && statement.head().isConditional()) {
             return new ProjectEdits.Defined(name, List.of("type \"" + name + "\" does not exist, skipping"));
-        } else if (existing != null && creates && statement.hasLeading("IF")) {
+        } else if (existing != null && creates && statement.head().isConditional()) {
             return new ProjectEdits.Defined(name, List.of("\"" + name + "\" already exists, skipping"));
         } else if (creates != (existing == null)) {
             throw new SqlFailure(
@@ -45,16 +49,5 @@ record TypeDdl(ProjectPipelineFactory factory, FileChanges files, ProjectEdits.D
             new DropDdl(factory, files, client).definitions(List.of(existing));
         }
         return new ProjectEdits.Defined(name, List.of());
-    }
-
-    /** Whether its file has only its own statements. */
-    static boolean isAlone(Definition type) {
-        StringBuilder rest = new StringBuilder(type.file().text());
-        type.statements()
-                .forEach(own -> IntStream.range(
-                                own.position().offset(),
-                                own.endOffset(own.tokens().get(own.tokens().size() - 1)))
-                        .forEach(at -> rest.setCharAt(at, ' ')));
-        return rest.toString().matches("[\\s;]*");
     }
 }

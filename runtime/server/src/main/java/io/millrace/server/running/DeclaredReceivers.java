@@ -6,7 +6,6 @@ import io.millrace.data.Secrets;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.StatementNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -93,10 +92,9 @@ public final class DeclaredReceivers implements AutoCloseable {
     }
 
     private boolean receives(SqlStatement create) {
-        return StatementNames.option(create, "connector")
+        return create.option("connector")
                 .filter(connector -> traits().receivesUnread(
-                                connector,
-                                key -> StatementNames.option(create, key).isPresent()))
+                                connector, key -> create.option(key).isPresent()))
                 .isPresent();
     }
 

@@ -19,7 +19,6 @@ import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.Definitions.Definition;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlFile;
-import io.millrace.planner.text.StatementNames;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
@@ -344,7 +343,7 @@ public final class ProjectPipelineFactory implements PipelineFactory {
                 String tableName = table.place().name().text();
                 if (project.ownsLog()
                         && read.contains(tableName)
-                        && StatementNames.option(table.create(), "topic").isPresent()) {
+                        && table.create().option("topic").isPresent()) {
                     topics.create(
                             name,
                             DefinedRelations.plan(plans, catalog, tableName).sources());

@@ -7,6 +7,7 @@ import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.syntax.TypeName;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A function in SQL, whose body is bound in the place of each call.
@@ -55,5 +56,12 @@ public record SqlFunction(Statement.CreateFunction definition, Query body, List<
 
     private static String signature(TypeName type) {
         return type.name() + map(type.parts(), SqlFunction::signature);
+    }
+
+    /** The functions of its name with this one, which replaces one with the same parameters. */
+    public List<SqlFunction> addedTo(List<SqlFunction> overloads) {
+        return Stream.concat(
+                        overloads.stream().filter(other -> !other.signature().equals(signature())), Stream.of(this))
+                .toList();
     }
 }

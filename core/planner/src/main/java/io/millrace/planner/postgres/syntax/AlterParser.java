@@ -5,6 +5,7 @@ import io.millrace.planner.postgres.lexer.Token;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -75,7 +76,7 @@ final class AlterParser {
         } else if (in.isAny("owner", "replica", "cluster", "disable", "reset")
                 || in.is("enable", "trigger", "all")
                 || Stream.of("(", "logged", "unlogged", "tablespace", "without").anyMatch(word -> in.is("set", word))) {
-            parts.skipUntil(",");
+            var unused = in.until(Set.of(","));
         } else {
             throw in.unexpected("ADD, DROP, RENAME, ALTER COLUMN or VALIDATE CONSTRAINT");
         }
@@ -179,7 +180,7 @@ final class AlterParser {
             };
         } else if (in.is("reset")
                 || Stream.of("(", "statistics", "storage", "compression").anyMatch(word -> in.is("set", word))) {
-            parts.skipUntil(",");
+            var unused = in.until(Set.of(","));
             return (table, column) -> {};
         }
         return ofIdentity(at);

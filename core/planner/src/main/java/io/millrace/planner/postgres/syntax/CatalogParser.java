@@ -26,9 +26,7 @@ final class CatalogParser {
     /** Empty for any other statement. */
     Optional<Statement> statement() {
         if (in.isAny("set", "reset")) {
-            while (!in.isAtEnd()) {
-                var unused = in.take();
-            }
+            var unused = in.rest();
             return Optional.of(new Statement.Setting());
         } else if (in.accept("drop")) {
             return Optional.of(drop());

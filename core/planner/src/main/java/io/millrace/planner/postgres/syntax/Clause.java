@@ -36,8 +36,7 @@ public record Clause(List<Token> tokens) {
     static Clause read(Tokens in, Runnable parser) {
         int start = in.position();
         parser.run();
-        return new Clause(
-                IntStream.range(start - in.position(), 0).mapToObj(in::peek).toList());
+        return new Clause(in.takenSince(start));
     }
 
     /** A name, in quotes if it needs them. */
@@ -88,9 +87,7 @@ public record Clause(List<Token> tokens) {
     public Query query() {
         Tokens in = new Tokens(tokens);
         Query query = new QueryParser(in).query();
-        if (!in.isAtEnd()) {
-            throw in.unexpected("the end of the statement");
-        }
+        in.expectEnd();
         return query;
     }
 

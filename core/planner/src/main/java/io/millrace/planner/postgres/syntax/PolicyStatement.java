@@ -10,7 +10,6 @@ import io.millrace.planner.postgres.lexer.Refusal;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -60,9 +59,7 @@ public record PolicyStatement(
                 .toList());
         PolicyStatement statement =
                 in.accept("create", "policy") ? create(in) : in.accept("drop", "policy") ? drop(in) : alter(in);
-        if (!in.isAtEnd()) {
-            throw in.unexpected("the end of the statement");
-        }
+        in.expectEnd();
         return statement;
     }
 
@@ -96,14 +93,7 @@ public record PolicyStatement(
     }
 
     private static String condition(Tokens in) {
-        return in.inParentheses(() -> {
-            int first = in.position();
-            var unused = new QueryParser(in).expressions().expression();
-            return new Clause(IntStream.range(first - in.position(), 0)
-                            .mapToObj(in::peek)
-                            .toList())
-                    .sql();
-        });
+        return in.inParentheses(new TableParser(in)::expression).sql();
     }
 
     private static PolicyStatement drop(Tokens in) {

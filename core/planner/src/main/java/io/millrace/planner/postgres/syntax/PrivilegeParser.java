@@ -52,9 +52,7 @@ final class PrivilegeParser {
         } else {
             statement = tokens.stream().anyMatch(token -> token.is("on")) ? change(false, List.of()) : membership();
         }
-        if (!in.isAtEnd()) {
-            throw in.unexpected("the end of the statement");
-        }
+        in.expectEnd();
         return statement;
     }
 

@@ -17,6 +17,7 @@ public sealed interface Statement {
         static final Creation PLAIN = new Creation(false, false, false);
     }
 
+    /** @param definition with its constraints and defaults; only a {@linkplain TableDefinition#copy copy} may be altered */
     record CreateTable(
             Span at,
             Creation creation,
@@ -25,8 +26,11 @@ public sealed interface Statement {
             List<String> key,
             @Nullable Watermark watermark,
             List<String> partitionColumns,
-            Map<String, String> options)
+            Map<String, String> options,
+            TableDefinition definition)
             implements Statement {}
+
+    record DefineType(TypeDefinition definition) implements Statement {}
 
     /**
      * @param type null if it is that of the expression

@@ -25,9 +25,7 @@ public final class StatementParser {
     public static Statement parse(List<Token> tokens) {
         StatementParser parser = new StatementParser(tokens);
         Statement statement = parser.statement();
-        if (!parser.in.isAtEnd()) {
-            throw parser.in.unexpected("the end of the statement");
-        }
+        parser.in.expectEnd();
         return statement;
     }
 
@@ -38,7 +36,9 @@ public final class StatementParser {
                             "Table '" + alter.table() + "' is not created earlier in this file",
                             "Move the statement behind its CREATE TABLE, or send it to the SQL port.");
         }
-        if (in.accept("create")) {
+        if (in.isAny("create", "alter") && in.peek(1).isAny("type", "domain", "collation")) {
+            return new Statement.DefineType(TypeParser.parse(in.rest()));
+        } else if (in.accept("create")) {
             return create();
         } else if (in.accept("insert")) {
             return insert();

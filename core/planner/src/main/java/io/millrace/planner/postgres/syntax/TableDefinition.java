@@ -1,6 +1,5 @@
 package io.millrace.planner.postgres.syntax;
 
-import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.lexer.Span;
 import io.millrace.planner.postgres.lexer.Token;
 import java.util.ArrayList;
@@ -26,6 +25,7 @@ public final class TableDefinition {
     Clause partitioning = Clause.NONE;
     Clause options = Clause.NONE;
     boolean hasStorageClauses;
+    List<Token> written = List.of();
 
     /** @param head the statement up to the list of columns */
     TableDefinition(Clause head, List<String> path) {
@@ -37,19 +37,9 @@ public final class TableDefinition {
         this.path = path;
     }
 
-    /** @throws Refusal unless the tokens are a {@code CREATE TABLE} without a query */
-    public static TableDefinition parse(List<Token> tokens) {
-        Tokens in = new Tokens(tokens);
-        in.expect("create");
-        var unused = in.accept("temporary") || in.accept("unlogged");
-        in.expect("table");
-        unused = in.accept("if", "not", "exists");
-        TableParser parser = new TableParser(in);
-        var unusedStatement = parser.create(Statement.Creation.PLAIN);
-        if (!in.isAtEnd()) {
-            throw in.unexpected("the end of the statement");
-        }
-        return parser.definition();
+    /** One that can be altered. This one must still be as it was written. */
+    public TableDefinition copy() {
+        return ((Statement.CreateTable) StatementParser.parse(written)).definition();
     }
 
     /** The name of a table or sequence in the project: with its schema, unless that is {@code public}. */

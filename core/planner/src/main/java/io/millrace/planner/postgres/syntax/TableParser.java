@@ -1,15 +1,13 @@
 package io.millrace.planner.postgres.syntax;
 
-import static java.util.Objects.requireNonNull;
-
 import io.millrace.planner.postgres.lexer.Span;
 import io.millrace.planner.postgres.lexer.Token;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Parses {@code CREATE TABLE}, and the columns and constraints that other statements share with it. */
@@ -36,7 +34,6 @@ final class TableParser {
     final List<Notice> notices = new ArrayList<>();
     private final Tokens in;
     private final QueryParser queries;
-    private @Nullable TableDefinition definition;
 
     TableParser(Tokens in) {
         this.in = in;
@@ -47,9 +44,8 @@ final class TableParser {
     Statement.CreateTable create(Statement.Creation creation) {
         Span at = in.peek().at();
         List<String> path = in.path();
-        TableDefinition table = new TableDefinition(
-                new Clause(IntStream.range(-in.position(), 0).mapToObj(in::peek).toList()), path);
-        definition = table;
+        TableDefinition table = new TableDefinition(new Clause(in.takenSince(0)), path);
+
         in.refuse("partition", "PARTITION OF", PARTITIONS);
         List<TableConstraint> constraints = new ArrayList<>();
         List<Statement.Watermark> watermarks = new ArrayList<>();
@@ -83,6 +79,7 @@ final class TableParser {
         }
 
         table.notices.addAll(notices);
+        table.written = in.takenSince(0);
         return new Statement.CreateTable(
                 at,
                 creation,
@@ -91,12 +88,8 @@ final class TableParser {
                 table.key(),
                 watermarks.isEmpty() ? null : watermarks.get(0),
                 partitionColumns,
-                options);
-    }
-
-    /** The table that {@link #create} has read. */
-    TableDefinition definition() {
-        return requireNonNull(definition);
+                options,
+                table);
     }
 
     private Statement.Watermark watermark() {
@@ -118,7 +111,7 @@ final class TableParser {
                 continue;
             } else if (in.accept("partition", "by")) {
                 var unused = in.label();
-                skipParentheses();
+                var unusedContent = in.inBrackets();
             } else if (in.accept("using") || in.accept("tablespace")) {
                 var unused = in.label();
             } else if (!in.accept("without", "oids")) {
@@ -134,19 +127,7 @@ final class TableParser {
 
     /** None unless {@code WITH} is next. */
     static Map<String, String> options(Tokens in) {
-        Map<String, String> options = new LinkedHashMap<>();
-        if (in.accept("with", "(")) {
-            do {
-                Span at = in.peek().at();
-                String key = in.string();
-                in.expect("=");
-                if (options.put(key, in.string()) != null) {
-                    throw at.error("Option '" + key + "' is given twice", null);
-                }
-            } while (in.accept(","));
-            in.expect(")");
-        }
-        return options;
+        return Option.toMap(Option.parse(in));
     }
 
     Clause expression() {
@@ -226,12 +207,12 @@ final class TableParser {
     /** An expression that a word ends, although it could continue with it. */
     private Clause before(String word) {
         int start = in.position();
-        Clause rest = Clause.read(in, () -> skipUntil(word, ",", ")"));
+        List<Token> rest = in.until(Set.of(word, ",", ")"));
         in.rewind(start);
         if (rest.isEmpty()) {
             throw in.unexpected("an expression");
         }
-        Clause value = new TableParser(new Tokens(rest.tokens())).expression();
+        Clause value = new TableParser(new Tokens(rest)).expression();
         in.rewind(start + value.tokens().size());
         return value;
     }
@@ -315,13 +296,7 @@ final class TableParser {
             target = Clause.read(in, () -> Reference.parse(in));
             if (in.accept("not", "valid")) {
                 return new TableConstraint(
-                        at,
-                        name,
-                        kind,
-                        keys,
-                        condition,
-                        target.then(Clause.read(in, () -> skipUntil(",", ")"))),
-                        false);
+                        at, name, kind, keys, condition, target.then(new Clause(in.until(Set.of(",", ")")))), false);
             }
         } else {
             throw in.unexpected("PRIMARY KEY, UNIQUE, CHECK or FOREIGN KEY");
@@ -350,14 +325,13 @@ final class TableParser {
         return in.inParentheses(() -> in.list(() -> {
             Clause key = collated(before("collate"));
             return new IndexDefinition.Key(
-                    key,
-                    Clause.read(in, () -> skipUntil(",", ")")).tokens().stream().anyMatch(token -> token.is("desc")));
+                    key, in.until(Set.of(",", ")")).stream().anyMatch(token -> token.is("desc")));
         }));
     }
 
     void indexParameters() {
         while (in.accept("include") || in.accept("with")) {
-            skipParentheses();
+            var unusedContent = in.inBrackets();
         }
         if (in.accept("using", "index", "tablespace") || in.accept("tablespace")) {
             var unused = in.label();
@@ -380,21 +354,6 @@ final class TableParser {
                     || in.accept("no", "inherit"))) {
                 return isValid;
             }
-        }
-    }
-
-    private void skipParentheses() {
-        in.expect("(");
-        skipUntil(")");
-        in.expect(")");
-    }
-
-    /** Up to one of these words outside of brackets, or to the end. */
-    void skipUntil(String... words) {
-        int depth = 0;
-        while (!in.isAtEnd() && (depth > 0 || !in.isAny(words))) {
-            depth += in.isAny("(", "[") ? 1 : in.isAny(")", "]") ? -1 : 0;
-            var unused = in.take();
         }
     }
 }

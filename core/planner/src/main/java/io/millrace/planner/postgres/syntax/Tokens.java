@@ -62,6 +62,11 @@ public final class Tokens {
         return at;
     }
 
+    /** The tokens from an earlier {@link #position} to the present one. */
+    public List<Token> takenSince(int position) {
+        return tokens.subList(position, at);
+    }
+
     public void rewind(int position) {
         at = position;
     }
@@ -175,8 +180,13 @@ public final class Tokens {
     }
 
     public String string() {
-        if (peek().kind() != Token.Kind.STRING) {
-            throw unexpected("a string");
+        return string("a string");
+    }
+
+    /** @param what for the hint of the error */
+    public String string(String what) {
+        if (!peek().isString()) {
+            throw unexpected(what);
         }
         return take().value();
     }
@@ -189,10 +199,14 @@ public final class Tokens {
     }
 
     public <T> List<T> list(Supplier<T> element) {
+        return list(",", element);
+    }
+
+    public <T> List<T> list(String separator, Supplier<T> element) {
         List<T> elements = new ArrayList<>();
         do {
             elements.add(element.get());
-        } while (accept(","));
+        } while (accept(separator));
         return elements;
     }
 
@@ -222,19 +236,29 @@ public final class Tokens {
     }
 
     public Refusal unexpected(String expected) {
+        return unexpected(expected, "");
+    }
+
+    /** @param advice sentences for the hint */
+    public Refusal unexpected(String expected, String advice) {
+        String hint = ("Expected: " + expected + ". " + advice).strip();
         if (tokens.isEmpty()) {
-            return end.at().error("The statement is empty", "Expected: " + expected + ".");
-        } else if (isAtEnd()) {
-            Token last = tokens.get(tokens.size() - 1);
-            return last.at()
-                    .error("The statement ends too early, after '" + last.text() + "'", "Expected: " + expected + ".");
+            return end.at().error("The statement is empty", hint);
         }
-        return peek().at()
-                .error(
-                        "'" + peek().text() + "' is not expected here",
-                        is("`")
-                                ? "In PostgreSQL's dialect, a name is quoted with double quotes."
-                                : "Expected: " + expected + ".");
+        Token found = current();
+        // A string may be a password.
+        String shown = found.isString() ? "a string" : "'" + found.text() + "'";
+        return isAtEnd()
+                ? found.at().error("The statement ends too early, after " + shown, hint)
+                : found.at()
+                        .error(
+                                (found.isString() ? "A string" : shown) + " is not expected here",
+                                is("`") ? "In PostgreSQL's dialect, a name is quoted with double quotes." : hint);
+    }
+
+    /** Where an error is shown: at the next token, or else at the last one. */
+    public Token current() {
+        return isAtEnd() ? peek(-1) : peek();
     }
 
     /** A subquery that has just been read. */

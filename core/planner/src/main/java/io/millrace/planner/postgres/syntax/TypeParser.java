@@ -26,9 +26,7 @@ public final class TypeParser {
     public static TypeDefinition parse(List<Token> tokens) {
         TypeParser parser = new TypeParser(tokens);
         TypeDefinition definition = parser.definition();
-        if (!parser.in.isAtEnd()) {
-            throw parser.in.unexpected("the end of the statement");
-        }
+        parser.in.expectEnd();
         return definition;
     }
 

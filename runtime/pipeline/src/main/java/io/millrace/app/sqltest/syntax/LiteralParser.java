@@ -1,14 +1,18 @@
 package io.millrace.app.sqltest.syntax;
 
 import io.millrace.app.sqltest.syntax.Literal.Kind;
+import io.millrace.base.SearchPath;
+import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Tokens;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlStatement;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Parses literals, which never go through the planner. */
+/** Parses names, and literals, which never go through the planner. */
 final class LiteralParser {
     private static final Pattern NUMBER = Pattern.compile("[+-]?(\\d+\\.?\\d*|\\.\\d+)([eE][+-]?\\d{1,3})?");
     private static final Pattern HEXADECIMAL = Pattern.compile("\\p{XDigit}*");
@@ -19,62 +23,88 @@ final class LiteralParser {
     private static final List<String> TYPES =
             List.of("TIMESTAMP", "DATE", "TIME", "TIMESTAMPTZ", "INTERVAL", "JSON", "JSONB", "UUID", "INET");
 
-    private LiteralParser() {}
+    private final SqlStatement statement;
+    private final Tokens in;
+
+    LiteralParser(SqlStatement statement, Tokens in) {
+        this.statement = statement;
+        this.in = in;
+    }
+
+    /** That of the next token; of the last one at the end. */
+    Place place() {
+        return new Place(statement, in.current());
+    }
+
+    Place previous() {
+        return new Place(statement, in.peek(-1));
+    }
+
+    Name name(String what) {
+        if (!in.peek().isLabel()) {
+            throw in.unexpected(what);
+        }
+        Place place = new Place(statement, in.take());
+        String first = place.token().value();
+        return new Name(in.accept(".") ? SearchPath.qualified(first, name(what).text()) : first, place);
+    }
 
     /** @param ends what can follow an expression */
-    static Literal orExpression(Tokens tokens, String... ends) {
-        Place place = tokens.place();
-        int start = tokens.position();
-        if (place.statement().dialect() != SqlDialect.POSTGRES || tokens.isAtEnd() || tokens.isAny(ends)) {
-            return parse(tokens);
+    Literal orExpression(String... ends) {
+        Place place = place();
+        int start = in.position();
+        if (place.statement().dialect() != SqlDialect.POSTGRES || in.isAtEnd() || in.isAny(ends)) {
+            return parse();
         }
         try {
-            Literal literal = parse(tokens);
-            if (tokens.isAtEnd() || tokens.isAny(ends)) {
+            Literal literal = parse();
+            if (in.isAtEnd() || in.isAny(ends)) {
                 return literal;
             }
-        } catch (SqlError e) {
+        } catch (SqlError | Refusal e) {
             // The parser of expressions says what is wrong.
         }
-        return Literal.scalar(Kind.EXPRESSION, tokens.textFrom(start, ends), place);
+        in.rewind(start);
+        return Literal.scalar(Kind.EXPRESSION, statement.text(in.until(Set.of(ends))), place);
     }
 
     /** A cast is accepted as psql and dumps write it. The column decides the type. */
-    static Literal parse(Tokens tokens) {
-        Literal literal = value(tokens);
-        if (tokens.accept("::")) {
+    Literal parse() {
+        Literal literal = value();
+        if (in.accept("::")) {
             do {
-                var unused = tokens.name("a type");
-            } while (tokens.accept(".") || tokens.is(0, token -> TYPE_WORDS.contains(token.text())));
-            if (tokens.accept("(")) {
-                throw tokens.previous()
+                var unused = name("a type");
+            } while (in.accept(".") || TYPE_WORDS.contains(in.peek().text()));
+            if (in.accept("(")) {
+                throw in.peek(-1)
+                        .at()
                         .error("A cast in a test has no precision", "Write the value as the column holds it.");
             }
-            var unused = tokens.accept("[", "]");
+            var unused = in.accept("[", "]");
         }
         return literal;
     }
 
-    private static Literal value(Tokens tokens) {
-        Place place = tokens.place();
-        if (tokens.accept("NULL")) {
+    private Literal value() {
+        Place place = place();
+        if (in.accept("NULL")) {
             return Literal.scalar(Kind.NULL, "", place);
-        } else if (tokens.accept("TRUE") || tokens.accept("FALSE")) {
+        } else if (in.accept("TRUE") || in.accept("FALSE")) {
             return Literal.scalar(Kind.BOOLEAN, place.token().text(), place);
-        } else if (tokens.isString(0) || TYPES.stream().anyMatch(tokens::accept)) {
-            return Literal.scalar(Kind.STRING, tokens.string("a string"), place);
-        } else if (tokens.isString(1) && tokens.accept("X")) {
-            return bytes(tokens.string("hexadecimal digits"), place);
-        } else if (tokens.accept("ARRAY", "[")) {
-            return collection(Kind.ARRAY, tokens, "]", place);
-        } else if (tokens.accept("MAP", "[")) {
-            return collection(Kind.MAP, tokens, "]", place);
-        } else if (tokens.accept("ROW", "(") || tokens.accept("(")) {
-            return collection(Kind.ROW, tokens, ")", place);
-        } else if (tokens.is(0, LiteralParser::isPartOfNumber)) {
-            return number(tokens, place);
+        } else if (in.peek().isString() || TYPES.stream().anyMatch(in::accept)) {
+            return Literal.scalar(Kind.STRING, in.string(), place);
+        } else if (in.peek(1).isString() && in.accept("X")) {
+            return bytes(in.string("hexadecimal digits"), place);
+        } else if (in.accept("ARRAY", "[")) {
+            return collection(Kind.ARRAY, "]", place);
+        } else if (in.accept("MAP", "[")) {
+            return collection(Kind.MAP, "]", place);
+        } else if (in.accept("ROW", "(") || in.accept("(")) {
+            return collection(Kind.ROW, ")", place);
+        } else if (isPartOfNumber(in.peek())) {
+            return number(place);
         }
-        throw tokens.expected("a value", HINT);
+        throw in.unexpected("a value", HINT);
     }
 
     private static Literal bytes(String digits, Place place) {
@@ -84,11 +114,11 @@ final class LiteralParser {
         return Literal.scalar(Kind.BYTES, digits, place);
     }
 
-    private static Literal collection(Kind kind, Tokens tokens, String close, Place place) {
+    private Literal collection(Kind kind, String close, Place place) {
         List<Literal> elements = List.of();
-        if (!tokens.accept(close)) {
-            elements = tokens.list(",", () -> parse(tokens));
-            tokens.require(close);
+        if (!in.accept(close)) {
+            elements = in.list(() -> parse());
+            in.expect(close);
         }
         if (kind == Kind.MAP && elements.size() % 2 != 0) {
             throw place.error("The last key of this map has no value", "Write MAP[key, value, key, value].");
@@ -97,10 +127,10 @@ final class LiteralParser {
     }
 
     /** The lexer splits a number at its signs and its point. */
-    private static Literal number(Tokens tokens, Place place) {
-        StringBuilder text = new StringBuilder(tokens.next().token().text());
-        while (tokens.is(0, next -> next.start() == tokens.previous().token().end() && isPartOfNumber(next))) {
-            text.append(tokens.next().token().text());
+    private Literal number(Place place) {
+        StringBuilder text = new StringBuilder(in.take().text());
+        while (in.peek().start() == in.peek(-1).end() && isPartOfNumber(in.peek())) {
+            text.append(in.take().text());
         }
         if (!NUMBER.matcher(text).matches()) {
             throw place.error(text + " is not a number", HINT);

@@ -65,12 +65,10 @@ public record TestFile(List<TestCase> tests, List<SqlError> errors) {
 
     private static TestCase test(List<SqlStatement> statements, List<Step> setup, List<SqlError> errors) {
         int errorsBefore = errors.size();
-        Tokens header = new Tokens(statements.get(0));
-        Place place = header.next();
+        Place place = new Place(statements.get(0), statements.get(0).tokens().get(0));
         String name = "";
         try {
-            name = header.string("the name of the test in single quotes");
-            header.end();
+            name = StepParser.testName(statements.get(0));
         } catch (SqlError e) {
             errors.add(e);
         }

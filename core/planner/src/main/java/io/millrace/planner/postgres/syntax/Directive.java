@@ -1,9 +1,7 @@
-package io.millrace.planner.names;
+package io.millrace.planner.postgres.syntax;
 
 import io.millrace.base.SearchPath;
-import io.millrace.planner.postgres.syntax.PolicyStatement;
-import io.millrace.planner.postgres.syntax.PrivilegeStatement;
-import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.postgres.lexer.Token;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,9 +44,23 @@ public sealed interface Directive {
     /**
      * Empty for any other statement.
      *
-     * @throws SqlError if it is malformed
+     * @param tokens in either dialect
+     * @param text that which they were cut from
+     * @throws io.millrace.planner.postgres.lexer.Refusal if it is malformed
      */
-    static Optional<Directive> of(SqlStatement statement) {
-        return Optional.ofNullable(new DirectiveParser(statement).parse());
+    static Optional<Directive> parse(List<Token> tokens, String text) {
+        if (PrivilegeStatement.matches(tokens.stream().map(Token::text))) {
+            return Optional.of(
+                    new Privileges(PrivilegeStatement.parse(text, tokens.get(0).start())));
+        } else if (PolicyStatement.matches(tokens.stream().map(Token::text))) {
+            return Optional.of(
+                    new Policy(PolicyStatement.parse(text, tokens.get(0).start())));
+        }
+        Tokens in = new Tokens(tokens);
+        Directive directive = new DirectiveParser(in).directive();
+        if (directive != null) {
+            in.expectEnd();
+        }
+        return Optional.ofNullable(directive);
     }
 }
