@@ -418,6 +418,16 @@ class JdbcTest {
     }
 
     @Test
+    void aParameterCanStandWhereNullIsRefused() throws SQLException {
+        String sql = "SELECT json_build_object(?, 1), format('%I', ?)";
+        try (PreparedStatement statement = db.prepareStatement(sql)) {
+            assertThat(statement.getMetaData().getColumnCount()).isEqualTo(2);
+        }
+        assertThat(rows(db, sql, "a", "B")).containsExactly("{\"a\" : 1}|\"B\"");
+        assertThat(error(db, "SELECT json_build_object(NULL::text, 1)")).contains("must not be NULL");
+    }
+
+    @Test
     void aSubscriptionEndsWithItsClient() throws Exception {
         PGConnection driver = db.unwrap(PGConnection.class);
         String name = "millrace-sql-" + driver.getBackendPID();

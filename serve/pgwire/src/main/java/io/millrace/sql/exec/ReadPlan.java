@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A query that the views' binder has accepted, optimized. It knows no session and keeps no rows, so all sessions can share it. */
 public final class ReadPlan {
-    private final String text;
+    private final QuerySyntax syntax;
     private final BoundRead bound;
     private final List<BoundRead.Argument> arguments;
     private final LogicalNode rows;
@@ -78,7 +78,7 @@ public final class ReadPlan {
             throw tooDeep();
         }
         this.arguments = arguments;
-        this.text = syntax.text();
+        this.syntax = syntax;
         this.columns = zip(bound.names(), bound.types(), (name, type) -> new ResultColumn(name, SqlType.of(type)));
         this.computed = catalog.computed();
         this.views = catalog.views();
@@ -89,8 +89,9 @@ public final class ReadPlan {
         return new SqlFailure(SqlState.LIMIT_EXCEEDED, "the query is nested too deeply");
     }
 
+    /** The query with the values of its parameters. */
     public String text() {
-        return text;
+        return QuerySyntax.textWith(syntax.tokens(), arguments);
     }
 
     public BoundRead bound() {

@@ -1,5 +1,7 @@
 package io.millrace.sql.plan;
 
+import static io.millrace.optimizer.logical.Lists.map;
+
 import io.millrace.planner.postgres.BoundRead;
 import io.millrace.planner.postgres.WriteQuery;
 import io.millrace.planner.postgres.lexer.Refusal;
@@ -96,6 +98,23 @@ public final class QuerySyntax {
 
     public String text() {
         return text;
+    }
+
+    /** Some tokens as text, with literals for their parameters. */
+    public static String textWith(List<Token> tokens, List<BoundRead.Argument> arguments) {
+        return String.join(
+                " ",
+                map(
+                        tokens,
+                        token -> Statements.isParameter(token)
+                                ? literal(arguments.get(Statements.position(token)))
+                                : token.text()));
+    }
+
+    private static String literal(BoundRead.Argument argument) {
+        String text = argument.text();
+        String literal = text == null ? "NULL" : Token.literal(text);
+        return argument.type() == null ? literal : "CAST(" + literal + " AS " + argument.type() + ")";
     }
 
     public String text(Span part) {

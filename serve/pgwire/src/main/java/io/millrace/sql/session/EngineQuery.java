@@ -7,8 +7,8 @@ import io.millrace.planner.postgres.BoundRead;
 import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.Tokens;
 import io.millrace.serve.table.TableColumn;
+import io.millrace.sql.plan.QuerySyntax;
 import io.millrace.sql.table.ProjectRelations;
-import io.millrace.sql.text.Statements;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -57,7 +57,7 @@ record EngineQuery(ProjectRelations.Computed result, List<Token> outer) {
             Function<String, ProjectRelations.Computed> planner) {
         Tokens tokens = new Tokens(query);
         List<Token> body = tokens.until(AFTER_BODY);
-        ProjectRelations.Computed result = planner.apply(text(body, arguments));
+        ProjectRelations.Computed result = planner.apply(QuerySyntax.textWith(body, arguments));
         List<String> names = map(result.descriptor().columns(), TableColumn::name);
         List<Token> outer = new ArrayList<>(words("SELECT " + String.join(", ", map(names, Token::identifier))
                 + " FROM public." + Token.identifier(result.descriptor().name())));
@@ -70,7 +70,7 @@ record EngineQuery(ProjectRelations.Computed result, List<Token> outer) {
                 outer.addAll(key);
             } else {
                 String name = Token.identifier("millrace order " + sortItems.size());
-                sortItems.addAll(words(", " + text(key, arguments) + " AS " + name));
+                sortItems.addAll(words(", " + QuerySyntax.textWith(key, arguments) + " AS " + name));
                 outer.addAll(words(name));
             }
             while (tokens.acceptAny("asc", "desc", "nulls", "first", "last")) {
@@ -79,7 +79,10 @@ record EngineQuery(ProjectRelations.Computed result, List<Token> outer) {
         }
         outer.addAll(tokens.rest());
         return new EngineQuery(
-                sortItems.isEmpty() ? result : planner.apply(text(withItems(body, sortItems), arguments)), outer);
+                sortItems.isEmpty()
+                        ? result
+                        : planner.apply(QuerySyntax.textWith(withItems(body, sortItems), arguments)),
+                outer);
     }
 
     private static List<Token> withItems(List<Token> select, List<Token> items) {
@@ -90,21 +93,5 @@ record EngineQuery(ProjectRelations.Computed result, List<Token> outer) {
         List<Token> all = new ArrayList<>(select);
         all.addAll(tokens.position(), items);
         return all;
-    }
-
-    private static String text(List<Token> tokens, List<BoundRead.Argument> arguments) {
-        return String.join(
-                " ",
-                map(
-                        tokens,
-                        token -> Statements.isParameter(token)
-                                ? literal(arguments.get(Statements.position(token)))
-                                : token.text()));
-    }
-
-    private static String literal(BoundRead.Argument argument) {
-        String text = argument.text();
-        String literal = text == null ? "NULL" : Token.literal(text);
-        return argument.type() == null ? literal : "CAST(" + literal + " AS " + argument.type() + ")";
     }
 }

@@ -13,6 +13,7 @@ import io.millrace.plan.postgres.Kernel;
 import io.millrace.plan.type.Kind;
 import io.millrace.plan.type.NamedType;
 import io.millrace.plan.type.Type;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.flink.table.types.logical.ArrayType;
@@ -94,15 +95,34 @@ public record Value(
         Kernel kernel = Kernel.of(name, type.flink());
         if (!kernel.acceptsNull() && Stream.of(arguments).anyMatch(Value::isNull)) {
             return Literals.of(null, type);
-        } else if (Stream.of(arguments).allMatch(Value::isConstant)
-                && kernel.generatedLength(Stream.of(arguments).map(Value::value).toArray()) <= MAX_FOLDED_LENGTH) {
-            Object result =
-                    kernel.evaluate(Stream.of(arguments).map(Value::value).toArray());
-            if (!(result instanceof List<?> array) || array.size() <= MAX_FOLDED_ELEMENTS) {
-                return Literals.of(result, type);
-            }
         }
-        return of(call(kernel, arguments), type);
+        Value folded = Stream.of(arguments).allMatch(Value::isConstant)
+                ? folded(kernel, type, Stream.of(arguments).map(Value::value).toArray())
+                : null;
+        return folded == null ? of(call(kernel, arguments), type) : folded;
+    }
+
+    /** Null if it stays a call. */
+    private static @Nullable Value folded(Kernel kernel, Type type, @Nullable Object[] constants) {
+        try {
+            if (kernel.generatedLength(constants) > MAX_FOLDED_LENGTH) {
+                return null;
+            }
+            Object result = kernel.evaluate(constants);
+            return result instanceof List<?> array && array.size() > MAX_FOLDED_ELEMENTS
+                    ? null
+                    : Literals.of(result, type);
+        } catch (IllegalArgumentException e) {
+            if (hasNull(Arrays.asList(constants))) {
+                return null; // a statement is described with NULL for its parameters, so this fails only when it runs
+            }
+            throw e;
+        }
+    }
+
+    private static boolean hasNull(@Nullable Object value) {
+        return value == null
+                || (value instanceof List<?> array && array.stream().anyMatch(Value::hasNull));
     }
 
     public static Expression call(Kernel kernel, Value... arguments) {
