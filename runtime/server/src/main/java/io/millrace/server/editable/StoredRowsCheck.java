@@ -86,9 +86,8 @@ public final class StoredRowsCheck {
     }
 
     private static TableDescriptor withNullableColumns(TableDescriptor table) {
-        List<TableColumn> columns = table.storedColumns().stream()
-                .map(column -> new TableColumn(column.name(), column.type().replaceFirst(" NOT NULL$", "")))
-                .toList();
+        List<TableColumn> columns =
+                table.storedColumns().stream().map(TableColumn::nullable).toList();
         return TableDescriptor.keyed(table.name(), columns, table.primaryKey(), table.topic());
     }
 

@@ -133,20 +133,8 @@ final class FeatureLookup {
             return;
         }
         json.ascii("{\"status\":\"present\",\"ageMillis\":" + age + ",\"values\":");
-        if (columns.isEmpty()) {
-            json.raw(shown.apply(row.json())).ascii("}");
-            return;
-        }
-        byte[][] slices = values.slices(shown.apply(row.json()));
-        for (int i = 0; i < slices.length; i++) {
-            json.ascii(i == 0 ? "{" : ",").quoted(columns.get(i)).ascii(":");
-            if (slices[i] == null) {
-                json.ascii("null");
-            } else {
-                json.raw(slices[i]);
-            }
-        }
-        json.ascii("}}");
+        byte[] all = shown.apply(row.json());
+        json.raw(columns.isEmpty() ? all : values.project(all)).ascii("}");
     }
 
     /** Null if the time column has no time. */

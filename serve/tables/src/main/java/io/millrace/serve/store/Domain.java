@@ -152,7 +152,7 @@ public final class Domain {
         return false;
     }
 
-    boolean contains(@Nullable Object cell) {
+    public boolean contains(@Nullable Object cell) {
         int low = 0;
         int high = ranges.size();
         while (low < high) {

@@ -223,13 +223,7 @@ public final class ChangeFilter {
             return row;
         }
         try {
-            byte[][] values = Objects.requireNonNull(shownFields.slices(row));
-            JsonBytes json = new JsonBytes();
-            for (int i = 0; i < values.length; i++) {
-                json.ascii(i == 0 ? "{" : ",").quoted(columns.get(i)).ascii(":");
-                json.raw(Objects.requireNonNullElse(values[i], JsonBytes.NULL));
-            }
-            return json.ascii("}").toByteArray();
+            return shownFields.project(row);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -256,7 +250,7 @@ public final class ChangeFilter {
         return opaqueKey != null ? Collections.singletonList(opaqueKey) : Arrays.asList(texts(keyFields, json));
     }
 
-    static @Nullable String[] texts(RowFields fields, byte[] json) {
+    private static @Nullable String[] texts(RowFields fields, byte[] json) {
         try {
             return fields.texts(json);
         } catch (IOException e) {

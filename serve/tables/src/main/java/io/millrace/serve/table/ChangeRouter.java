@@ -2,8 +2,10 @@ package io.millrace.serve.table;
 
 import io.millrace.serve.store.Restriction;
 import io.millrace.serve.store.ValueType;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -49,12 +51,12 @@ final class ChangeRouter {
 
     /** Listeners by the values that they want in some columns. */
     private static final class Index {
-        final RowFields fields;
+        final JsonCells reader;
         final List<ValueType> types;
         final Map<List<Object>, Set<Routed>> byCells = new TreeMap<>(this::compare);
 
         Index(List<TableColumn> columns) {
-            fields = new RowFields(columns.stream().map(TableColumn::name).toList());
+            reader = new JsonCells(columns);
             types = columns.stream().map(TableColumn::storage).toList();
         }
 
@@ -67,15 +69,12 @@ final class ChangeRouter {
         }
 
         Set<Routed> find(byte[] json) {
-            List<Object> cells = new ArrayList<>();
-            for (String text : ChangeFilter.texts(fields, json)) {
-                Object cell = text == null ? null : types.get(cells.size()).parse(text);
-                if (cell == null) {
-                    return Set.of();
-                }
-                cells.add(cell);
+            try {
+                List<@Nullable Object> cells = Arrays.asList(reader.of(json));
+                return cells.contains(null) ? Set.of() : byCells.getOrDefault(cells, Set.of());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e); // the table has checked it
             }
-            return byCells.getOrDefault(cells, Set.of());
         }
     }
 
@@ -89,19 +88,16 @@ final class ChangeRouter {
     }
 
     /** The listener gets all changes until {@link #narrow}. */
-    void add(TableChange.Listener listener, RowCondition condition) {
+    void add(TableChange.Listener listener, RowCondition condition, ColumnTypes types) {
         remove(listener);
         ofAllChanges.add(listener);
         List<Route> routes = new ArrayList<>();
-        PermittedRows permitted = condition.permitted();
-        for (Restriction.Conjunction ofPolicies :
-                (permitted == null ? Restriction.ALL : permitted.candidates()).alternatives()) {
-            for (List<RowFilter> filters : condition.alternatives()) {
-                routes.addAll(routes(ofPolicies, filters));
-                if (routes.size() > MAX_KEYS
-                        || routes.get(routes.size() - 1).columns().isEmpty()) {
-                    return;
-                }
+        for (Restriction.Conjunction alternative :
+                condition.restriction(table.layout(), types).alternatives()) {
+            routes.addAll(routes(alternative));
+            if (routes.size() > MAX_KEYS
+                    || routes.get(routes.size() - 1).columns().isEmpty()) {
+                return;
             }
         }
         Routed added = new Routed(listener, routes, !table.appendOnly() && !condition.isDecidedByKey(table));
@@ -114,23 +110,13 @@ final class ChangeRouter {
         }
     }
 
-    private List<Route> routes(Restriction.Conjunction ofPolicies, List<RowFilter> filters) {
-        List<Map.Entry<TableColumn, List<Object>>> lists = new ArrayList<>();
-        filters.forEach(filter -> lists.add(
-                Map.entry(filter.column(), filter.cells(filter.column().storage()))));
-        ofPolicies
-                .listedCells()
-                .forEach((position, cells) ->
-                        lists.add(Map.entry(table.storedColumns().get(position), cells)));
-        lists.sort(Comparator.comparing(list -> list.getKey().name()));
+    private List<Route> routes(Restriction.Conjunction alternative) {
         List<TableColumn> columns = new ArrayList<>();
         List<List<Object>> combinations = List.of(List.of());
-        for (Map.Entry<TableColumn, List<Object>> list : lists) {
-            List<Object> cells = list.getValue();
-            if (!cells.isEmpty()
-                    && !columns.contains(list.getKey())
-                    && (long) cells.size() * combinations.size() <= MAX_KEYS) {
-                columns.add(list.getKey());
+        for (Map.Entry<Integer, List<Object>> listed : new TreeMap<>(alternative.listedCells()).entrySet()) {
+            List<Object> cells = listed.getValue();
+            if ((long) cells.size() * combinations.size() <= MAX_KEYS) {
+                columns.add(table.storedColumns().get(listed.getKey()));
                 combinations = combinations.stream()
                         .flatMap(first -> cells.stream()
                                 .map(cell -> Stream.concat(first.stream(), Stream.of(cell))

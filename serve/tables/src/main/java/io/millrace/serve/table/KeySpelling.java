@@ -58,7 +58,7 @@ public final class KeySpelling {
             }
             ValueType type = column.storage();
             if (column.kind().isTemporal() || type.parse(parts.get(i)) != null) {
-                Object cell = new RowFilter(column, RowFilter.Comparison.EQ, parts.get(i)).cell(type);
+                Object cell = new RowFilter(column, RowFilter.Comparison.EQ, parts.get(i)).cell();
                 stored.set(i, cell == null ? parts.get(i) : type.text(cell));
             }
         }

@@ -87,14 +87,7 @@ final class RecordDecoder {
             return opaqueKeyJson(row.opaqueKey());
         }
         try {
-            byte @Nullable [][] slices = keyFields.slices(row.json());
-            JsonBytes json = new JsonBytes().ascii("{");
-            for (int i = 0; i < slices.length; i++) {
-                json.ascii(i == 0 ? "" : ",").quoted(table.primaryKey().get(i)).ascii(":");
-                byte[] slice = slices[i];
-                json.raw(slice == null ? JsonBytes.NULL : slice);
-            }
-            return json.ascii("}").toByteArray();
+            return keyFields.project(row.json());
         } catch (IOException e) {
             throw new IllegalStateException(
                     "A stored row is not a JSON object although it was checked when stored.", e);

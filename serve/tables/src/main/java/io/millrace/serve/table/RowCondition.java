@@ -1,7 +1,8 @@
 package io.millrace.serve.table;
 
 import io.millrace.base.RowPolicy;
-import io.millrace.serve.store.ValueType;
+import io.millrace.serve.store.Restriction;
+import io.millrace.serve.store.RowLayout;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Predicate;
@@ -53,17 +54,17 @@ public record RowCondition(
         return permitted == null ? List.of() : permitted.policies();
     }
 
-    private List<String> columns() {
+    private List<TableColumn> columns() {
         return alternatives.stream()
                 .flatMap(List::stream)
-                .map(filter -> filter.column().name())
+                .map(RowFilter::column)
                 .distinct()
                 .toList();
     }
 
     /** Whether the key of a row suffices to test it. */
     public boolean isDecidedByKey(TableDescriptor table) {
-        return table.visibleKey().containsAll(columns())
+        return columns().stream().map(TableColumn::name).allMatch(table.visibleKey()::contains)
                 && (permitted == null
                         || (!permitted.canChange()
                                 && permitted.columns().stream()
@@ -71,6 +72,22 @@ public record RowCondition(
                                                 .contains(table.storedColumns()
                                                         .get(position)
                                                         .name()))));
+    }
+
+    /** The same condition on a table's stored rows. */
+    Restriction restriction(RowLayout layout, ColumnTypes types) {
+        if (isAll()) {
+            return Restriction.ALL;
+        }
+        Restriction filtered = Restriction.anyOf(alternatives.stream()
+                .map(filters -> RowFilter.allOf(filters, layout, types))
+                .toList());
+        PermittedRows policies = permitted;
+        return policies == null
+                ? filtered
+                : policies.candidates()
+                        .and(Restriction.of(row -> policies.test(row::cell)))
+                        .and(filtered);
     }
 
     /** Tests the JSON of rows. Anything but a JSON object fails, unless the condition {@link #isAll}. */
@@ -86,47 +103,32 @@ public record RowCondition(
         List<Integer> positions = List.copyOf(permitted.columns());
         List<TableColumn> read =
                 positions.stream().map(permitted.table().storedColumns()::get).toList();
-        List<ValueType> types = read.stream().map(TableColumn::storage).toList();
-        RowFields fields = new RowFields(read.stream().map(TableColumn::name).toList());
-        return row -> {
-            try {
-                @Nullable String[] texts = fields.texts(row);
-                return permitted.test(position -> {
-                    int field = positions.indexOf(position);
-                    String text = texts[field];
-                    return text == null ? null : types.get(field).parse(text);
-                });
-            } catch (IOException e) {
-                return false;
-            }
-        };
+        return onJson(read, cells -> permitted.test(position -> cells[positions.indexOf(position)]));
     }
 
     private Predicate<byte[]> filterMatcher(ColumnTypes types) {
-        List<String> columns = columns();
-        RowFields fields = new RowFields(columns);
+        List<TableColumn> read = columns();
         List<List<FieldTest>> tests = alternatives.stream()
                 .map(filters -> filters.stream()
-                        .map(filter -> {
-                            ValueType type = filter.column().storage();
-                            return new FieldTest(
-                                    columns.indexOf(filter.column().name()), type, filter.test(type, types));
-                        })
+                        .map(filter -> new FieldTest(read.indexOf(filter.column()), filter.test(types)))
                         .toList())
                 .toList();
+        return onJson(
+                read,
+                cells -> tests.stream()
+                        .anyMatch(all -> all.stream().allMatch(each -> each.test.accepts(cells[each.field]))));
+    }
+
+    private static Predicate<byte[]> onJson(List<TableColumn> read, Predicate<@Nullable Object[]> test) {
+        JsonCells cells = new JsonCells(read);
         return row -> {
             try {
-                @Nullable String[] texts = fields.texts(row);
-                return tests.stream().anyMatch(all -> all.stream().allMatch(test -> test.accepts(texts[test.field()])));
+                return test.test(cells.of(row));
             } catch (IOException e) {
                 return false;
             }
         };
     }
 
-    private record FieldTest(int field, ValueType type, RowFilter.CellTest test) {
-        boolean accepts(@Nullable String text) {
-            return test.accepts(text == null ? null : type.parse(text));
-        }
-    }
+    private record FieldTest(int field, RowFilter.CellTest test) {}
 }

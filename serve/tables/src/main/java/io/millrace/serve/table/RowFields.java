@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class RowFields {
 
     private final Map<String, Integer> slots = new HashMap<>();
+    private final List<String> names;
     private final int count;
 
     public RowFields(List<String> names) {
@@ -26,6 +27,7 @@ public final class RowFields {
             slots.put(name, slots.size());
         }
         count = slots.size();
+        this.names = List.copyOf(names);
     }
 
     /**
@@ -49,6 +51,17 @@ public final class RowFields {
             readObject(parser, row, null, slices);
         }
         return slices;
+    }
+
+    /** A JSON object of just these fields, whose values keep their bytes. An absent one is null. */
+    public byte[] project(byte[] row) throws IOException {
+        byte[][] values = slices(row);
+        JsonBytes json = new JsonBytes().ascii("{");
+        for (int i = 0; i < values.length; i++) {
+            json.ascii(i == 0 ? "" : ",").quoted(names.get(i)).ascii(":");
+            json.raw(values[i] == null ? JsonBytes.NULL : values[i]);
+        }
+        return json.ascii("}").toByteArray();
     }
 
     /** Checks that the bytes are exactly one JSON object. */

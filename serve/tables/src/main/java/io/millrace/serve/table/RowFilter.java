@@ -12,8 +12,8 @@ import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -74,7 +74,8 @@ public record RowFilter(TableColumn column, Comparison comparison, String value)
 
     /** The value as a cell of the column; null if no cell is exactly this value, as for half a timestamp or a third decimal place. */
     @Nullable
-    Object cell(ValueType type) {
+    Object cell() {
+        ValueType type = column.storage();
         TextType own = column.textType().orElse(null);
         if (own != null) {
             return own.hasSpellings()
@@ -87,19 +88,6 @@ public record RowFilter(TableColumn column, Comparison comparison, String value)
         return cell != null && order(type).applyAsInt(cell) == 0 ? cell : null;
     }
 
-    /** The only cells that pass; empty if they cannot be listed. */
-    List<Object> cells(ValueType type) {
-        List<Object> cells = new ArrayList<>();
-        for (RowFilter each : comparison == Comparison.IN ? alternatives(column, value) : List.of(this)) {
-            Object cell = each.comparison == Comparison.EQ ? each.cell(type) : null;
-            if (cell == null) {
-                return List.of();
-            }
-            cells.add(cell);
-        }
-        return cells;
-    }
-
     /** Decides by a cell; see {@link ValueType}. */
     @FunctionalInterface
     interface CellTest {
@@ -107,42 +95,37 @@ public record RowFilter(TableColumn column, Comparison comparison, String value)
     }
 
     static Restriction allOf(List<RowFilter> filters, RowLayout layout, ColumnTypes types) {
-        Restriction all = Restriction.ALL;
-        for (RowFilter filter : filters) {
-            Attribute stored = layout.column(layout.names().indexOf(filter.column.name()));
-            Domain domain = filter.domain(stored.type(), types);
-            if (domain != null) {
-                all = all.and(Restriction.of(stored, domain));
-            } else {
-                CellTest test = filter.test(stored.type(), types);
-                all = all.and(Restriction.of(row -> test.accepts(row.cell(stored.column()))));
-            }
+        return filters.stream()
+                .map(filter -> filter.restriction(layout, types))
+                .reduce(Restriction.ALL, Restriction::and);
+    }
+
+    private Restriction restriction(RowLayout layout, ColumnTypes types) {
+        Attribute stored = layout.column(layout.names().indexOf(column.name()));
+        Domain domain = domain(types);
+        if (domain != null) {
+            return Restriction.of(stored, domain);
         }
-        return all;
+        CellTest test = test(types);
+        return Restriction.of(row -> test.accepts(row.cell(stored.column())));
     }
 
     /** Exactly the cells that pass; null if they are not ranges in the stored order. */
-    private @Nullable Domain domain(ValueType type, ColumnTypes types) {
+    private @Nullable Domain domain(ColumnTypes types) {
+        ValueType type = column.storage();
         return switch (comparison) {
             case NULL -> value.equals("true") ? Domain.only(type, null) : Domain.notNull(type);
             case NE, CONTAINS -> null;
-            case EQ, IN -> {
-                List<Object> cells = cells(type);
-                yield cells.isEmpty()
-                        ? null
-                        : Domain.union(
-                                type,
-                                cells.stream()
-                                        .map(cell -> Domain.only(type, cell))
-                                        .toList());
+            case EQ -> {
+                Object cell = cell();
+                yield cell == null ? null : Domain.only(type, cell);
+            }
+            case IN -> {
+                List<RowFilter> alternatives = alternatives(column, value);
+                yield alternatives.stream().allMatch(each -> each.cell() != null) ? exactCells(alternatives) : null;
             }
             case GT, GTE, LT, LTE -> {
-                Object cell = column.textType()
-                                        .filter(own -> own.family() != TextType.Family.UUID)
-                                        .isPresent()
-                                || types.sortKeys(column).isPresent()
-                        ? null
-                        : cell(type);
+                Object cell = hasStoredOrder(types) ? cell() : null;
                 yield cell == null
                         ? null
                         : accepts(1) ? Domain.above(type, cell, accepts(0)) : Domain.below(type, cell, accepts(0));
@@ -150,37 +133,62 @@ public record RowFilter(TableColumn column, Comparison comparison, String value)
         };
     }
 
-    /** A null passes only {@code .null=true}, as in SQL. */
-    CellTest test(ValueType type, ColumnTypes types) {
-        if (comparison == Comparison.NULL) {
-            boolean wantsNull = value.equals("true");
-            return cell -> wantsNull == (cell == null);
-        }
-        if (comparison == Comparison.CONTAINS) {
-            String part = value.toLowerCase(Locale.ROOT);
-            return cell ->
-                    cell != null && type.text(cell).toLowerCase(Locale.ROOT).contains(part);
-        }
-        if (comparison == Comparison.IN) {
-            return anyOf(alternatives(column, value), type, types);
-        }
-        Object other = cell(type);
-        TextType own = column.textType().orElse(null);
-        if (own != null && (other == null || (comparison != Comparison.EQ && comparison != Comparison.NE))) {
-            return byKeys(types.sortKeys(column).orElse(own::canonicalIfValid), type);
-        }
-        if (comparison != Comparison.EQ
-                && comparison != Comparison.NE
-                && types.sortKeys(column).isPresent()) {
-            return byKeys(types.sortKeys(column).get(), type);
-        }
-        ToIntFunction<Object> order = other == null ? order(type) : cell -> type.compare(cell, other);
-        return cell -> cell != null && accepts(order.applyAsInt(cell));
+    private boolean hasStoredOrder(ColumnTypes types) {
+        return column.textType()
+                        .filter(own -> own.family() != TextType.Family.UUID)
+                        .isEmpty()
+                && types.sortKeys(column).isEmpty();
     }
 
-    private CellTest byKeys(UnaryOperator<String> key, ValueType type) {
+    /** The values of those equalities that are {@linkplain #cell cells}. */
+    private Domain exactCells(List<RowFilter> equalities) {
+        ValueType type = column.storage();
+        return Domain.union(
+                type,
+                equalities.stream()
+                        .map(RowFilter::cell)
+                        .filter(Objects::nonNull)
+                        .map(cell -> Domain.only(type, cell))
+                        .toList());
+    }
+
+    /** A null passes only {@code .null=true}, as in SQL. */
+    CellTest test(ColumnTypes types) {
+        Domain domain = domain(types);
+        if (domain != null) {
+            return domain::contains;
+        }
+        Predicate<Object> test = switch (comparison) {
+            case CONTAINS -> {
+                ValueType type = column.storage();
+                String part = value.toLowerCase(Locale.ROOT);
+                yield cell -> type.text(cell).toLowerCase(Locale.ROOT).contains(part);
+            }
+            case IN -> anyOf(alternatives(column, value), types);
+            case NE -> {
+                CellTest isEqual = new RowFilter(column, Comparison.EQ, value).test(types);
+                yield cell -> !isEqual.accepts(cell);
+            }
+            default -> {
+                ToIntFunction<Object> order = order(types);
+                yield cell -> accepts(order.applyAsInt(cell));
+            }
+        };
+        return cell -> cell != null && test.test(cell);
+    }
+
+    /** Compares a cell with the value by their sort keys, if the type or the collation has any. */
+    private ToIntFunction<Object> order(ColumnTypes types) {
+        TextType own = column.textType().orElse(null);
+        UnaryOperator<String> key = own != null
+                ? types.sortKeys(column).orElse(own::canonicalIfValid)
+                : comparison == Comparison.EQ ? null : types.sortKeys(column).orElse(null);
+        ValueType type = column.storage();
+        if (key == null) {
+            return order(type);
+        }
         String wanted = key.apply(value);
-        return cell -> cell != null && accepts(key.apply(type.text(cell)).compareTo(wanted));
+        return cell -> key.apply(type.text(cell)).compareTo(wanted);
     }
 
     /** Compares a cell with the value, which may be more precise than the column. */
@@ -211,8 +219,8 @@ public record RowFilter(TableColumn column, Comparison comparison, String value)
         LocalDateTime time = type.parseTime(text);
         if (time == null) {
             throw new QueryException(
-                    "'" + text + "' is not a valid " + column.type().replace(" NOT NULL", "") + " for column '"
-                            + column.name() + "'.",
+                    "'" + text + "' is not a valid " + column.nullable().type() + " for column '" + column.name()
+                            + "'.",
                     type.kind() == ValueType.Kind.TIME
                             ? "Write it as 09:30:00."
                             : "Write it as 2024-05-01, 2024-05-01T09:30:00Z or 2024-05-01T11:30:00+02:00. In a query string, + is %2B.");
@@ -236,18 +244,13 @@ public record RowFilter(TableColumn column, Comparison comparison, String value)
                 "Separate the values with commas. Put a value that contains a comma or a quote in double quotes, and double its quotes.");
     }
 
-    private static CellTest anyOf(List<RowFilter> alternatives, ValueType type, ColumnTypes types) {
-        Set<Object> cells = new TreeSet<>(type::compare);
-        List<CellTest> inexact = new ArrayList<>();
-        for (RowFilter alternative : alternatives) {
-            Object cell = alternative.cell(type);
-            if (cell == null) {
-                inexact.add(alternative.test(type, types));
-            } else {
-                cells.add(cell);
-            }
-        }
-        return cell -> cell != null && (cells.contains(cell) || inexact.stream().anyMatch(test -> test.accepts(cell)));
+    private Predicate<Object> anyOf(List<RowFilter> equalities, ColumnTypes types) {
+        Domain exact = exactCells(equalities);
+        List<CellTest> others = equalities.stream()
+                .filter(each -> each.cell() == null)
+                .map(each -> each.test(types))
+                .toList();
+        return cell -> exact.contains(cell) || others.stream().anyMatch(test -> test.accepts(cell));
     }
 
     private boolean accepts(int order) {

@@ -548,8 +548,9 @@ public final class ServedTable {
     }
 
     Snapshot listen(TableChange.Listener listener, long known, RowCondition wanted) {
+        ColumnTypes columnTypes = types();
         return versions.exclusively(() -> {
-            feed.listeners().add(listener, wanted);
+            feed.listeners().add(listener, wanted, columnTypes);
             return new Snapshot(moment(), feed.after(known));
         });
     }

@@ -26,6 +26,11 @@ public record TableColumn(String name, String type) {
         return TypeText.parse(type);
     }
 
+    /** The same column without {@code NOT NULL}. */
+    public TableColumn nullable() {
+        return new TableColumn(name, type.replaceFirst(" NOT NULL$", ""));
+    }
+
     public Type resolved() {
         return Type.of(logical());
     }

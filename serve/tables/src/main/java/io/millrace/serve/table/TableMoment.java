@@ -216,22 +216,11 @@ public final class TableMoment {
 
     /** A condition in terms of its {@link #columns}. */
     public Restriction restriction(RowCondition condition) {
-        if (condition.isAll()) {
-            return Restriction.ALL;
-        }
-        Restriction filtered = Restriction.anyOf(condition.alternatives().stream()
-                .map(filters -> RowFilter.allOf(filters, rows.layout(), table.types()))
-                .toList());
         PermittedRows permitted = condition.permitted();
-        if (permitted != null && !permitted.table().equals(descriptor())) {
+        if (permitted != null && !condition.isAll() && !permitted.table().equals(descriptor())) {
             throw new QueryException("Table '" + descriptor().name() + "' has just been replaced.", "Try again.");
         }
-        return permitted == null
-                ? filtered
-                : permitted
-                        .candidates()
-                        .and(Restriction.of(row -> permitted.test(row::cell)))
-                        .and(filtered);
+        return condition.restriction(rows.layout(), table.types());
     }
 
     private RowCursor cursor(RowCondition condition) {
