@@ -21,69 +21,10 @@ public final class LookedUpServedFactory extends ServedTableFactory {
     @Override
     public DynamicTableSource createDynamicTableSource(Context context) {
         DynamicTableSource source = super.createDynamicTableSource(context);
-        if (!(source instanceof KafkaDynamicSource kafka)) {
-            return source;
-        }
-        boolean hasSourceWatermark = context.getCatalogTable().getResolvedSchema().getWatermarkSpecs().stream()
-                .anyMatch(spec -> spec.getWatermarkExpression()
-                        .asSummaryString()
-                        .replace("`", "")
-                        .equalsIgnoreCase("SOURCE_WATERMARK()"));
-        if (context.getPrimaryKeyIndexes().length == 0) {
-            return hasSourceWatermark ? new ScanWithoutWatermarks(kafka) : kafka;
-        }
-        Table table = new Table(
-                kafka, new TableOfConnector(ServedConnector.class, ConnectorTableFactory.definition(context)));
-        return hasSourceWatermark ? new TableWithoutWatermarks(table) : table;
-    }
-
-    /** Takes no watermarks from the planner, so that {@code SOURCE_WATERMARK()} becomes a node of the plan. */
-    private static class ScanWithoutWatermarks implements ScanTableSource {
-        private final ScanTableSource source;
-
-        ScanWithoutWatermarks(ScanTableSource source) {
-            this.source = source;
-        }
-
-        @Override
-        public ChangelogMode getChangelogMode() {
-            return source.getChangelogMode();
-        }
-
-        @Override
-        public ScanRuntimeProvider getScanRuntimeProvider(ScanContext context) {
-            return source.getScanRuntimeProvider(context);
-        }
-
-        @Override
-        public DynamicTableSource copy() {
-            return new ScanWithoutWatermarks((ScanTableSource) source.copy());
-        }
-
-        @Override
-        public String asSummaryString() {
-            return source.asSummaryString();
-        }
-    }
-
-    /** The same with look-ups. */
-    private static final class TableWithoutWatermarks extends ScanWithoutWatermarks implements LookupTableSource {
-        private final Table table;
-
-        TableWithoutWatermarks(Table table) {
-            super(table);
-            this.table = table;
-        }
-
-        @Override
-        public LookupRuntimeProvider getLookupRuntimeProvider(LookupContext context) {
-            return table.getLookupRuntimeProvider(context);
-        }
-
-        @Override
-        public DynamicTableSource copy() {
-            return new TableWithoutWatermarks((Table) table.copy());
-        }
+        return source instanceof KafkaDynamicSource kafka && context.getPrimaryKeyIndexes().length > 0
+                ? new Table(
+                        kafka, new TableOfConnector(ServedConnector.class, ConnectorTableFactory.definition(context)))
+                : source;
     }
 
     /** Flink's Kafka table, and beside it our look-ups. */
