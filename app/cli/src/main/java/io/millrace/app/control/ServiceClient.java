@@ -51,9 +51,7 @@ final class ServiceClient implements PipelineAccess {
 
     @Override
     public JsonNode control(String pipeline, String action) throws InterruptedException {
-        return send(request(path(pipeline, action))
-                .POST(HttpRequest.BodyPublishers.noBody())
-                .build());
+        return post(request(path(pipeline, action)));
     }
 
     JsonNode history(String pipeline) {
@@ -75,8 +73,7 @@ final class ServiceClient implements PipelineAccess {
     /** Waits as long as it takes. */
     JsonNode plan(@Nullable String draft, boolean comparesRows) throws InterruptedException {
         String path = "/api/plan?diff=" + comparesRows + (draft == null ? "" : "&draft=" + encoded(draft));
-        return send(
-                untimedRequest(path).POST(HttpRequest.BodyPublishers.noBody()).build());
+        return post(untimedRequest(path));
     }
 
     JsonNode check(String request) {
@@ -86,20 +83,14 @@ final class ServiceClient implements PipelineAccess {
     /** Null if the server is of a release without a memory budget. */
     @Nullable
     JsonNode memory() {
-        try {
-            return get("/api/memory");
-        } catch (MillraceException e) {
-            if (e.code() == ErrorCode.NOT_FOUND) {
-                return null;
-            }
-            throw e;
-        }
+        JsonNode memory = getIfKnown("/api/memory");
+        return memory.isMissingNode() ? null : memory;
     }
 
     /** Null if the server keeps nothing on disk. */
     @Nullable
     JsonNode disk() {
-        return get("/api/disk", (status, body) -> status == 404 ? MissingNode.getInstance() : answer(status, body))
+        return getIfKnown("/api/disk")
                 .optional("disk")
                 .filter(JsonNode::isObject)
                 .orElse(null);
@@ -120,31 +111,19 @@ final class ServiceClient implements PipelineAccess {
 
     /** Waits as long as it takes. */
     JsonNode backUp(@Nullable String request) throws InterruptedException {
-        return send(untimedRequest("/api/backups" + (request == null ? "" : "?request=" + request))
-                .POST(HttpRequest.BodyPublishers.noBody())
-                .build());
+        return post(untimedRequest("/api/backups" + (request == null ? "" : "?request=" + request)));
     }
 
     /** The state of the configured backups; null if there are none, or the server does not know of backups. */
     @Nullable
     JsonNode backups() {
-        try {
-            JsonNode status = get("/api/backups");
-            return status.hasNonNull("location") ? status : null;
-        } catch (MillraceException e) {
-            if (e.code() == ErrorCode.NOT_FOUND) {
-                return null;
-            }
-            throw e;
-        }
+        JsonNode status = getIfKnown("/api/backups");
+        return status.hasNonNull("location") ? status : null;
     }
 
     /** Starts a verification, and returns it. */
     JsonNode verify(String query) throws InterruptedException {
-        return send(request("/api/verify?" + query)
-                        .POST(HttpRequest.BodyPublishers.noBody())
-                        .build())
-                .path("run");
+        return post(request("/api/verify?" + query)).path("run");
     }
 
     /** The one that runs or ran last; a null node if there is none. Decimals in its rows keep their digits. */
@@ -177,6 +156,11 @@ final class ServiceClient implements PipelineAccess {
         return get(path, this::answer);
     }
 
+    /** A missing node if the server has nothing at that path. */
+    private JsonNode getIfKnown(String path) {
+        return get(path, (status, body) -> status == 404 ? MissingNode.getInstance() : answer(status, body));
+    }
+
     private JsonNode get(String path, BiFunction<Integer, byte[], JsonNode> reader) {
         return exchange("GET", path, ANSWER_LIMIT, reader);
     }
@@ -202,6 +186,10 @@ final class ServiceClient implements PipelineAccess {
         } catch (IOException e) {
             throw noAnswer(e);
         }
+    }
+
+    private JsonNode post(HttpRequest.Builder request) throws InterruptedException {
+        return send(request.POST(HttpRequest.BodyPublishers.noBody()).build());
     }
 
     private JsonNode send(HttpRequest request) throws InterruptedException {

@@ -55,12 +55,7 @@ public final class TableLayout {
         this.type = (RowType) LogicalTypeParser.parse(typeText, TableLayout.class.getClassLoader());
         this.typeText = typeText;
         this.keyColumns = keyColumns;
-        Map<String, String> options = new HashMap<>();
-        ServedFormat.JSON_OPTIONS.forEach((option, value) -> options.put("json." + option, value));
-        Formats.Chosen json = Formats.findOr(
-                new TableOptions(new TableDefinition("", "", type, List.of(), List.of(), options)),
-                FactoryUtil.FORMAT,
-                "json");
+        Formats.Chosen json = json(type);
         List<Integer> key = new ArrayList<>();
         List<RowType.RowField> keyFields = new ArrayList<>();
         for (int column : keyColumns) {
@@ -69,6 +64,16 @@ public final class TableLayout {
         }
         this.keys = key.isEmpty() ? null : json.encoders(new EncoderRequest(new RowType(false, keyFields), key));
         this.values = json.encoders(EncoderRequest.all(type));
+    }
+
+    /** The format of served tables' records. */
+    public static Formats.Chosen json(RowType type) {
+        Map<String, String> options = new HashMap<>();
+        ServedFormat.JSON_OPTIONS.forEach((option, value) -> options.put("json." + option, value));
+        return Formats.findOr(
+                new TableOptions(new TableDefinition("", "", type, List.of(), List.of(), options)),
+                FactoryUtil.FORMAT,
+                "json");
     }
 
     /** Null if the commit log cannot store one of the types. */
