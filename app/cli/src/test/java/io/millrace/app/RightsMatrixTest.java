@@ -265,7 +265,8 @@ class RightsMatrixTest {
     @Test
     void onlyOperatorsSeeTheProjectsSqlAndSaveDashboards(@TempDir Path project) throws Exception {
         var sql = List.of(new ProjectOutline.Statement("wages.sql", 1, SECRET));
-        var node = new ProjectOutline.Node("wages", "wages", ProjectOutline.Kind.TABLE, null, List.of("payroll"), sql);
+        var node =
+                new ProjectOutline.Node("wages", "wages", ProjectOutline.Kind.TABLE, null, List.of("payroll"), sql, "");
         server.showProject(new ShownProject(
                 new DashboardFolder(project),
                 () -> new ProjectOutline(List.of(node), List.of()),
@@ -289,7 +290,8 @@ class RightsMatrixTest {
         Files.writeString(
                 Files.createDirectories(project.resolve("dashboards")).resolve("pay.yaml"),
                 "panels: [{title: Pay, type: table, sql: TABLE wages}]");
-        var node = new ProjectOutline.Node("wages", "wages", ProjectOutline.Kind.TABLE, null, List.of("hr"), List.of());
+        var node = new ProjectOutline.Node(
+                "wages", "wages", ProjectOutline.Kind.TABLE, null, List.of("hr"), List.of(), "");
         server.showProject(new ShownProject(
                 new DashboardFolder(project),
                 () -> new ProjectOutline(List.of(node), List.of()),
@@ -434,10 +436,27 @@ class RightsMatrixTest {
                 null,
                 0,
                 List.of(
-                        new PipelineStatus.Node("1", from, PipelineStatus.Kind.SOURCE, 0, 0, 0, 0, 0),
-                        new PipelineStatus.Node("2", to, PipelineStatus.Kind.SINK, 0, 0, 0, 0, 0)),
+                        new PipelineStatus.Node(
+                                "1",
+                                from,
+                                from,
+                                PipelineStatus.Kind.SOURCE,
+                                0,
+                                0,
+                                0,
+                                0,
+                                0,
+                                null,
+                                null,
+                                0,
+                                null,
+                                null,
+                                null),
+                        new PipelineStatus.Node(
+                                "2", to, to, PipelineStatus.Kind.SINK, 0, 0, 0, 0, 0, null, null, 0, null, null, null)),
                 List.of(new PipelineStatus.Edge("1", "2", 0)),
-                List.of(new PipelineStatus.Split("1", ServedFormat.topic(from), "0", 0L, null, 0)),
+                List.of(new PipelineStatus.Split(
+                        "1", ServedFormat.topic(from), "0", 0L, null, 0, PipelineStatus.Activity.ACTIVE)),
                 null,
                 null,
                 0,

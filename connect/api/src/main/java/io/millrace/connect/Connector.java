@@ -90,8 +90,8 @@ public interface Connector {
      * nothing there.
      *
      * @param table as the new reader declares it; input that its options no longer select, such as another folder, does not count
-     * @param coverage from a source of this connector that {@linkplain #sharesInput shares input} with the table. Null if there is no record,
-     *     as for a pipeline on Flink: it then includes everything that the table has ever had
+     * @param coverage from a source of this connector that {@linkplain #sharesInput shares input} with the table. Null if there is no record:
+     *     it then includes everything that the table has ever had
      * @param needsVersions whether the query needs earlier versions of rows, as a temporal join does, and not only the current ones
      */
     default Reread reread(TableDefinition table, @Nullable SourceCoverage coverage, boolean needsVersions) {

@@ -37,8 +37,8 @@ class AlignmentTest {
         GraphEdge fromSlow = new GraphEdge(3, 4, 0, 1, new Routing.Forward());
         Graph graph = new Graph(
                 List.of(
-                        new GraphNode.SourceNode(0, 1, "Source", "fast", fast, WITHIN_10_MILLIS),
-                        new GraphNode.SourceNode(1, 2, "Source", "slow", slow, WITHIN_10_MILLIS),
+                        new GraphNode.SourceNode(0, 1, "Source", "fast", fast, WITHIN_10_MILLIS, false, null),
+                        new GraphNode.SourceNode(1, 2, "Source", "slow", slow, WITHIN_10_MILLIS, false, null),
                         assigner(2, 0),
                         assigner(3, 1),
                         new GraphNode.SinkNode(4, 5, "Sink", "all", sink, List.of(fromFast, fromSlow))),

@@ -70,7 +70,7 @@ class FailingRowsTest {
         Expression share = new Call(new BuiltIn("/", 1, "BINARY"), List.of(number(100), column(1)), new BigIntType());
         return new Graph(
                 List.of(
-                        new GraphNode.SourceNode(0, 0, "Source", "words", source, null),
+                        new GraphNode.SourceNode(0, 0, "Source", "words", source, null, false, null),
                         calc(1, new Routing.Forward(), List.of(column(0), column(1)), isNotThree),
                         calc(2, routing, List.of(column(0), share), null),
                         new GraphNode.SinkNode(

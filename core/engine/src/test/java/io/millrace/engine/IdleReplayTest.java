@@ -97,7 +97,7 @@ class IdleReplayTest {
                 new ExpressionCompiler(new Configuration(), getClass().getClassLoader()));
         Graph graph = new Graph(
                 List.of(
-                        new GraphNode.SourceNode(0, 1, "Source", "words", from, null),
+                        new GraphNode.SourceNode(0, 1, "Source", "words", from, null, false, null),
                         new GraphNode.OperatorNode(1, 2, "Watermarks", watermarks, 1, after(0, new Routing.Forward())),
                         new GraphNode.OperatorNode(
                                 2, 3, "RunningCounts", RunningCounts::new, 1, after(1, new Routing.ByKey(new int[] {0

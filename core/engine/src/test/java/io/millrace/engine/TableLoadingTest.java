@@ -95,7 +95,7 @@ class TableLoadingTest {
         Routing byWord = new Routing.ByKey(new int[] {0});
         Graph graph = new Graph(
                 List.of(
-                        new GraphNode.SourceNode(0, 1, "Source", "words", source, null),
+                        new GraphNode.SourceNode(0, 1, "Source", "words", source, null, false, null),
                         new GraphNode.OperatorNode(
                                 1,
                                 2,

@@ -33,7 +33,7 @@ public final class TestGraphs {
         Routing routing = isExchanged ? new Routing.ByKey(new int[] {0}) : new Routing.Forward();
         return new Graph(
                 List.of(
-                        new GraphNode.SourceNode(0, 1, "Source", "words", source, null),
+                        new GraphNode.SourceNode(0, 1, "Source", "words", source, null, false, null),
                         new GraphNode.OperatorNode(
                                 1, 2, "Same", Same::new, 1, List.of(new GraphEdge(0, 1, 0, 0, new Routing.Forward()))),
                         new GraphNode.OperatorNode(
@@ -105,7 +105,7 @@ public final class TestGraphs {
      */
     public static Graph keyedWordCount(Source source, Sink sink, int level) {
         List<GraphNode> nodes =
-                new ArrayList<>(List.of(new GraphNode.SourceNode(0, 1, "Source", "words", source, null)));
+                new ArrayList<>(List.of(new GraphNode.SourceNode(0, 1, "Source", "words", source, null, false, null)));
         for (int index = 1; index <= level; index++) {
             List<GraphEdge> input = List.of(new GraphEdge(index - 1, index, 0, 0, new Routing.ByKey(new int[] {0})));
             nodes.add(
@@ -128,7 +128,7 @@ public final class TestGraphs {
     static Graph byKey(Source source, Sink sink, String name, OperatorFactory operator) {
         return new Graph(
                 List.of(
-                        new GraphNode.SourceNode(0, 1, "Source", "words", source, null),
+                        new GraphNode.SourceNode(0, 1, "Source", "words", source, null, false, null),
                         new GraphNode.OperatorNode(
                                 1, 2, name, operator, 1, List.of(new GraphEdge(0, 1, 0, 0, new Routing.ByKey(new int[] {
                                     0

@@ -79,7 +79,8 @@ public final class SteppedDataflow implements AutoCloseable {
                         source.table(),
                         source.source(),
                         source.alignment(),
-                        source.isBounded())
+                        source.isBounded(),
+                        null)
                 : node;
     }
 

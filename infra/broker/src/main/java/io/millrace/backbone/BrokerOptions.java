@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param dataDirectory where the log lives, so that it outlives the process; null for a temporary directory that
  *     {@link EmbeddedBroker#close()} removes
  * @param autoCreateTopics whether a client that names a missing topic gets it created, as Kafka does by default
- * @param defaultPartitions partitions of a topic that is created without a count
  * @param brokerSettings further settings of Kafka's broker configuration, which win over the ones chosen here
  * @param outside where other machines reach it; null: nowhere
  * @param onFailure called once, on a broker thread, when the running broker fails for good (a full disk, for example)
@@ -24,7 +23,6 @@ public record BrokerOptions(
         boolean anyPortIfTaken,
         @Nullable Path dataDirectory,
         boolean autoCreateTopics,
-        int defaultPartitions,
         Map<String, String> brokerSettings,
         @Nullable Outside outside,
         Consumer<BrokerException> onFailure) {
@@ -40,18 +38,13 @@ public record BrokerOptions(
                     BrokerException.Reason.BAD_OPTION,
                     "The broker's port is " + port + "; it must be between 0 (any free port) and " + MAX_PORT + ".");
         }
-        if (defaultPartitions < 1) {
-            throw new BrokerException(
-                    BrokerException.Reason.BAD_OPTION,
-                    "The broker's default number of partitions is " + defaultPartitions + "; it must be 1 or more.");
-        }
         brokerSettings = Map.copyOf(brokerSettings);
         Objects.requireNonNull(onFailure, "onFailure");
     }
 
     /** Port 9092 or any free one, a temporary directory, topics created on first use with one partition. */
     public static BrokerOptions defaults() {
-        return new BrokerOptions(KAFKA_PORT, true, null, true, 1, Map.of(), null, failure -> {});
+        return new BrokerOptions(KAFKA_PORT, true, null, true, Map.of(), null, failure -> {});
     }
 
     /** As {@link #defaults()} on any free port: what a test wants. */
@@ -62,92 +55,37 @@ public record BrokerOptions(
     /** The port wanted; another free one is taken if it is not to be had. */
     public BrokerOptions withPort(int newPort) {
         return new BrokerOptions(
-                newPort,
-                anyPortIfTaken,
-                dataDirectory,
-                autoCreateTopics,
-                defaultPartitions,
-                brokerSettings,
-                outside,
-                onFailure);
+                newPort, anyPortIfTaken, dataDirectory, autoCreateTopics, brokerSettings, outside, onFailure);
     }
 
     /** The port wanted, and no other: starting fails when it is taken. */
     public BrokerOptions withExactPort(int newPort) {
-        return new BrokerOptions(
-                newPort, false, dataDirectory, autoCreateTopics, defaultPartitions, brokerSettings, outside, onFailure);
+        return new BrokerOptions(newPort, false, dataDirectory, autoCreateTopics, brokerSettings, outside, onFailure);
     }
 
     public BrokerOptions withDataDirectory(Path newDataDirectory) {
         return new BrokerOptions(
-                port,
-                anyPortIfTaken,
-                newDataDirectory,
-                autoCreateTopics,
-                defaultPartitions,
-                brokerSettings,
-                outside,
-                onFailure);
+                port, anyPortIfTaken, newDataDirectory, autoCreateTopics, brokerSettings, outside, onFailure);
     }
 
     public BrokerOptions withAutoCreateTopics(boolean newAutoCreateTopics) {
         return new BrokerOptions(
-                port,
-                anyPortIfTaken,
-                dataDirectory,
-                newAutoCreateTopics,
-                defaultPartitions,
-                brokerSettings,
-                outside,
-                onFailure);
-    }
-
-    public BrokerOptions withDefaultPartitions(int newDefaultPartitions) {
-        return new BrokerOptions(
-                port,
-                anyPortIfTaken,
-                dataDirectory,
-                autoCreateTopics,
-                newDefaultPartitions,
-                brokerSettings,
-                outside,
-                onFailure);
+                port, anyPortIfTaken, dataDirectory, newAutoCreateTopics, brokerSettings, outside, onFailure);
     }
 
     public BrokerOptions withBrokerSettings(Map<String, String> newBrokerSettings) {
         return new BrokerOptions(
-                port,
-                anyPortIfTaken,
-                dataDirectory,
-                autoCreateTopics,
-                defaultPartitions,
-                newBrokerSettings,
-                outside,
-                onFailure);
+                port, anyPortIfTaken, dataDirectory, autoCreateTopics, newBrokerSettings, outside, onFailure);
     }
 
     /** Lets other machines in, too. */
     public BrokerOptions withOutside(Outside newOutside) {
         return new BrokerOptions(
-                port,
-                anyPortIfTaken,
-                dataDirectory,
-                autoCreateTopics,
-                defaultPartitions,
-                brokerSettings,
-                newOutside,
-                onFailure);
+                port, anyPortIfTaken, dataDirectory, autoCreateTopics, brokerSettings, newOutside, onFailure);
     }
 
     public BrokerOptions withOnFailure(Consumer<BrokerException> newOnFailure) {
         return new BrokerOptions(
-                port,
-                anyPortIfTaken,
-                dataDirectory,
-                autoCreateTopics,
-                defaultPartitions,
-                brokerSettings,
-                outside,
-                newOnFailure);
+                port, anyPortIfTaken, dataDirectory, autoCreateTopics, brokerSettings, outside, newOnFailure);
     }
 }

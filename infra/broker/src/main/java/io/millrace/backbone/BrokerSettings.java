@@ -75,7 +75,7 @@ final class BrokerSettings {
 
     private static void topics(Map<String, String> settings, BrokerOptions options) {
         settings.put("auto.create.topics.enable", Boolean.toString(options.autoCreateTopics()));
-        settings.put("num.partitions", Integer.toString(options.defaultPartitions()));
+
         // The broker has the only copy, so events stay until a topic is given a retention.
         settings.put("log.retention.ms", "-1");
         settings.put("log.roll.ms", Long.toString(SegmentRoller.ONLY_BY_SIZE));

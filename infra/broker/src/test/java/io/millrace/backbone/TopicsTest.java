@@ -27,8 +27,9 @@ class TopicsTest {
 
     @BeforeAll
     static void start() {
-        broker = EmbeddedBroker.start(
-                BrokerOptions.onAnyPort().withAutoCreateTopics(false).withDefaultPartitions(2));
+        broker = EmbeddedBroker.start(BrokerOptions.onAnyPort()
+                .withAutoCreateTopics(false)
+                .withBrokerSettings(Map.of("num.partitions", "2")));
         topics = Topics.of(broker);
     }
 

@@ -49,30 +49,6 @@ public record ServeOptions(
         }
     }
 
-    /** Without a folder. */
-    public ServeOptions(
-            HttpAddress address,
-            String bootstrapServers,
-            Map<String, String> clientProperties,
-            int maxBodyBytes,
-            int maxEventBytes,
-            int streams,
-            int queuedChanges,
-            long heartbeatMillis,
-            long tableBytes) {
-        this(
-                address,
-                bootstrapServers,
-                clientProperties,
-                maxBodyBytes,
-                maxEventBytes,
-                streams,
-                queuedChanges,
-                heartbeatMillis,
-                tableBytes,
-                null);
-    }
-
     /** {@code 127.0.0.1:8080} over the log at {@code bootstrapServers}. */
     public static ServeOptions of(String bootstrapServers) {
         return new ServeOptions(
@@ -84,7 +60,8 @@ public record ServeOptions(
                 10_000,
                 16_384,
                 15_000,
-                PROCESS_BUDGET);
+                PROCESS_BUDGET,
+                null);
     }
 
     /** At another address of this machine, for everybody who reaches it. */

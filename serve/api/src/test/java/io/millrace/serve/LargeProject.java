@@ -66,7 +66,7 @@ final class LargeProject {
                 null,
                 1_000 * samples,
                 List.of(
-                        new Node("0", input, Kind.SOURCE, 0, rowsIn, 0, 0, 0),
+                        SamplePipeline.node("0", input, Kind.SOURCE, 0, rowsIn, 0, 0, 0),
                         new Node(
                                 "1",
                                 "join on id0",
@@ -83,10 +83,16 @@ final class LargeProject {
                                 null,
                                 1.5,
                                 "orders.sql:3:1"),
-                        new Node("2", name, Kind.SINK, rowsOut, 0, 0, 0, 0)),
+                        SamplePipeline.node("2", name, Kind.SINK, rowsOut, 0, 0, 0, 0)),
                 List.of(new Edge("0", "1", rowsIn), new Edge("1", "2", rowsOut)),
                 List.of(new Split(
-                        "0", input, "the_topic_of_this_source_has_a_long_name-0", lag, 1_700_000_000_000L, rowsIn)),
+                        "0",
+                        input,
+                        "the_topic_of_this_source_has_a_long_name-0",
+                        lag,
+                        1_700_000_000_000L,
+                        rowsIn,
+                        PipelineStatus.Activity.ACTIVE)),
                 3.0,
                 9.0,
                 samples,

@@ -61,7 +61,8 @@ class ServeApiTest {
                 8,
                 64,
                 heartbeatMillis,
-                1 << 30);
+                1 << 30,
+                null);
         server = ServeServer.start(options, log, () -> List.of(SamplePipeline.at(1000)));
         api = new ApiClient(server.url());
     }

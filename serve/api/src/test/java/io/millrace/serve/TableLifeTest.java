@@ -34,7 +34,7 @@ class TableLifeTest {
             "served.votes");
     private static final String TABLE = "/api/tables/votes";
     private static final ServeOptions OPTIONS =
-            new ServeOptions(HttpAddress.onThisMachine(0), "unused", Map.of(), 4096, 1024, 8, 64, 100, 1 << 20);
+            new ServeOptions(HttpAddress.onThisMachine(0), "unused", Map.of(), 4096, 1024, 8, 64, 100, 1 << 20, null);
 
     private final FakeLog log = new FakeLog();
     private volatile PipelineStatus pipeline = SamplePipeline.at(1000);

@@ -8,8 +8,4 @@ import io.millrace.registry.store.SchemaContent;
  * @param id the one it has elsewhere, when it comes from another registry; else -1
  * @param version the one it has elsewhere, or the one that the client expects; else 0
  */
-public record SchemaRequest(SchemaContent content, int id, int version) {
-    public SchemaRequest(SchemaContent content) {
-        this(content, -1, 0);
-    }
-}
+public record SchemaRequest(SchemaContent content, int id, int version) {}

@@ -15,7 +15,7 @@ import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.util.Collector;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes events on Flink, by a format of ours. */
+/** Decodes events for a connector of Flink's, by a format of ours. */
 final class EventDeserializer implements DeserializationSchema<RowData> {
     private static final long serialVersionUID = 1L;
 

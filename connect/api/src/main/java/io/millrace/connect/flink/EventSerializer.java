@@ -10,7 +10,7 @@ import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes rows on Flink, by a format of ours. */
+/** Encodes rows for a connector of Flink's, by a format of ours. */
 final class EventSerializer implements SerializationSchema<RowData> {
     private static final long serialVersionUID = 1L;
 

@@ -1,3 +1,3 @@
-/** Connectors of ours as tables of Flink: for its planner, and for pipelines that run on Flink. */
+/** Our connectors and formats as Flink's factories: for validation, and for Flink's connectors that use our formats. */
 @org.jspecify.annotations.NullMarked
 package io.millrace.connect.flink;

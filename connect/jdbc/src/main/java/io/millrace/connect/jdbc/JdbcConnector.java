@@ -28,7 +28,7 @@ import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.types.RowKind;
 import org.jspecify.annotations.Nullable;
 
-/** {@code 'connector' = 'jdbc'}: tables of PostgreSQL, MariaDB and MySQL. Those of other databases run on Flink. */
+/** {@code 'connector' = 'jdbc'}: tables of PostgreSQL, MariaDB and MySQL. */
 public final class JdbcConnector implements Connector, FollowedByDigest {
     public static final String IDENTIFIER = "jdbc";
 

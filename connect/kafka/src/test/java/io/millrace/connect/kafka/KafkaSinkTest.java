@@ -23,6 +23,7 @@ import io.millrace.dataflow.StagedOutput;
 import io.millrace.dataflow.TableDefinition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -301,7 +302,7 @@ class KafkaSinkTest {
     @Test
     void aTopicIsMadeWhereTheBrokerMakesThemItself() throws Exception {
         try (EmbeddedBroker generous =
-                EmbeddedBroker.start(BrokerOptions.onAnyPort().withDefaultPartitions(3))) {
+                EmbeddedBroker.start(BrokerOptions.onAnyPort().withBrokerSettings(Map.of("num.partitions", "3")))) {
             TableDefinition table = events("fresh", "properties.bootstrap.servers", generous.bootstrapServers());
             try (Sink sink = sink(table, INSERTS);
                     Topics made = Topics.of(generous)) {

@@ -12,7 +12,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 import org.jspecify.annotations.Nullable;
 
@@ -46,10 +45,6 @@ public final class PluginOffsets implements OffsetStorageReader {
         offsets.put(normalize(partition), normalize(offset));
     }
 
-    public void remove(Map<String, ?> partition) {
-        offsets.remove(normalize(partition));
-    }
-
     /** Copies a map or a JSON object, with every integer as a {@code Long}. */
     private static Map<String, Object> normalize(Object map) {
         try (TokenBuffer tokens = new TokenBuffer(JSON, false)) {
@@ -58,11 +53,6 @@ public final class PluginOffsets implements OffsetStorageReader {
         } catch (IOException e) {
             throw new IllegalArgumentException("A partition or offset of a plugin is not a JSON object", e);
         }
-    }
-
-    /** Takes fields out of all offsets, as if the plugin had never given them. */
-    public void forget(Set<String> fields) {
-        offsets.values().forEach(offset -> offset.keySet().removeAll(fields));
     }
 
     /** All of it as text. */

@@ -312,11 +312,6 @@ public final class StateMapping {
         }
     }
 
-    /** Whether the new version has operators with state. */
-    public boolean hasState() {
-        return newNodes().anyMatch(to::isStateful);
-    }
-
     /**
      * An operator that cannot apply new logic from now on; empty if there is none. It would get retractions of rows that it never counted.
      */

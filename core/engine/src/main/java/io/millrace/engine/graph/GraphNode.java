@@ -37,30 +37,9 @@ public sealed interface GraphNode {
             boolean isBounded,
             @Nullable EventWatermarks eventWatermarks)
             implements GraphNode {
-        public SourceNode(
-                int index,
-                int planNodeId,
-                String name,
-                String table,
-                Source source,
-                @Nullable WatermarkAlignment alignment,
-                boolean isBounded) {
-            this(index, planNodeId, name, table, source, alignment, isBounded, null);
-        }
 
         public SourceNode with(Source other, boolean isOtherBounded) {
             return new SourceNode(index, planNodeId, name, table, other, alignment, isOtherBounded, eventWatermarks);
-        }
-
-        /** One that is not known to end. */
-        public SourceNode(
-                int index,
-                int planNodeId,
-                String name,
-                String table,
-                Source source,
-                @Nullable WatermarkAlignment alignment) {
-            this(index, planNodeId, name, table, source, alignment, false);
         }
 
         @Override

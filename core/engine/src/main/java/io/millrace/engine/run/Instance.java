@@ -221,12 +221,7 @@ final class Instance implements OperatorContext, Output {
         runs++;
     }
 
-    /** Puts a batch of the epoch's input into the inbox. */
-    void enqueue(int input, Batch batch) {
-        inbox.add(new Pending(input, new BatchStore.Borrowed(batch)));
-    }
-
-    /** The same for the instance of a split, with the events that the rows are of. */
+    /** Puts a batch of the epoch's input into the inbox of a split's instance, with the events that the rows are of. */
     void enqueue(WatermarkRounds.Part part) {
         Dataflow.Input input = part.input();
         SourceBatch ofRows =

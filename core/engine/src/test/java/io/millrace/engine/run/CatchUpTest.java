@@ -49,7 +49,7 @@ class CatchUpTest {
         };
         feeds.addReader(0);
         output.open(List.of("s"));
-        GraphNode node = new GraphNode.SourceNode(0, 1, "Source", "t", source, null, isBounded);
+        GraphNode node = new GraphNode.SourceNode(0, 1, "Source", "t", source, null, isBounded, null);
         return new CatchUp(new Graph(List.of(node), OnError.DEAD_LETTER, Map.of()), feeds, nowMillis);
     }
 

@@ -159,7 +159,7 @@ class LargeEpochsTest {
         MemorySource source = new MemorySource(TestRows.rowType("n BIGINT, word STRING"), "a");
         return new Graph(
                 Stream.concat(
-                                Stream.of(new GraphNode.SourceNode(0, 0, "Source", "t", source, null)),
+                                Stream.of(new GraphNode.SourceNode(0, 0, "Source", "t", source, null, false, null)),
                                 Stream.of(operators))
                         .toList(),
                 OnError.FAIL,

@@ -180,7 +180,7 @@ class LeftOutRowsTest {
         GraphEdge byItem = new GraphEdge(0, 1, 0, 0, new Routing.ByKey(new int[] {0}));
         GraphEdge forward = new GraphEdge(1, 2, 0, 0, new Routing.Forward());
         List<GraphNode> nodes = List.of(
-                new GraphNode.SourceNode(0, 0, "Source", "stock", new MemorySource(STOCK, "a"), null),
+                new GraphNode.SourceNode(0, 0, "Source", "stock", new MemorySource(STOCK, "a"), null, false, null),
                 new GraphNode.OperatorNode(1, 1, "Calc", Failing::new, 1, List.of(byItem)),
                 new GraphNode.SinkNode(2, 2, "Sink", "prices", new MemorySink(STOCK), List.of(forward)));
         return new Dataflow("test", new Graph(nodes, OnError.DEAD_LETTER, Map.of(1, rule)), 1);

@@ -38,7 +38,7 @@ enum SimulatedProgram {
         List<GraphNode> nodes = new ArrayList<>();
         for (Source source : sources) {
             int index = nodes.size();
-            nodes.add(new GraphNode.SourceNode(index, index + 1, "Source", "log-" + index, source, null));
+            nodes.add(new GraphNode.SourceNode(index, index + 1, "Source", "log-" + index, source, null, false, null));
         }
         int first = 0;
         if (this == WINDOWS) {

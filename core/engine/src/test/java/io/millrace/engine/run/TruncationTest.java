@@ -123,7 +123,7 @@ class TruncationTest {
         GraphEdge byId = new GraphEdge(0, 1, 0, 0, new Routing.ByKey(new int[] {0}));
         GraphEdge forward = new GraphEdge(1, 2, 0, 0, new Routing.Forward());
         List<GraphNode> nodes = List.of(
-                new GraphNode.SourceNode(0, 0, "Source", "t", new MemorySource(TYPE, "a"), null),
+                new GraphNode.SourceNode(0, 0, "Source", "t", new MemorySource(TYPE, "a"), null, false, null),
                 new GraphNode.OperatorNode(1, 1, "Rows", rows, 1, List.of(byId)),
                 new GraphNode.OperatorNode(2, 2, "Recorder", Recorder::new, 1, List.of(forward)));
         return new Dataflow("test", new Graph(nodes, OnError.FAIL, Map.of()), 1);

@@ -169,7 +169,7 @@ class WithheldRowsTest {
     private static Dataflow dataflow(Changes changes, MemorySink sink) {
         List<GraphEdge> edges = List.of(new GraphEdge(0, 1, 0, 0, new Routing.Forward()));
         List<GraphNode> nodes = List.of(
-                new GraphNode.SourceNode(0, 0, "Source", "rows", new MemorySource(ROWS, "a"), null),
+                new GraphNode.SourceNode(0, 0, "Source", "rows", new MemorySource(ROWS, "a"), null, false, null),
                 new GraphNode.SinkNode(1, 1, "Sink", "copy", sink, edges, changes.rows));
         return new Dataflow("test", new Graph(nodes, OnError.DEAD_LETTER, Map.of()), 1);
     }

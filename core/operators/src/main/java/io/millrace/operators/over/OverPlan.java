@@ -1,6 +1,5 @@
 package io.millrace.operators.over;
 
-import io.millrace.data.Batch;
 import io.millrace.data.Column;
 import io.millrace.data.ColumnBuilder;
 import io.millrace.data.NotNativeException;
@@ -150,11 +149,6 @@ record OverPlan(
             }
         }
         throw new NotNativeException("an OVER window from " + group.lowerBound());
-    }
-
-    /** Columns of the input with the constants behind them, each as often as there are rows. */
-    Batch withConstants(Column[] columns, byte[] rowKinds, int size) {
-        return new Batch(withConstants(columns, size), rowKinds, size);
     }
 
     Column[] withConstants(Column[] columns, int size) {

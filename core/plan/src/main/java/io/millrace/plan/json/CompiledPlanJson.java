@@ -8,9 +8,6 @@ import io.millrace.base.Json;
 import io.millrace.plan.SinkMarker;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.function.Predicate;
 
 /**
  * Flink's CompiledPlan as a mutable JSON tree, for {@link PlanDocument} and for migrations.
@@ -42,17 +39,6 @@ public final class CompiledPlanJson {
     /** The plan's nodes, each after its inputs. */
     public List<ObjectNode> nodes() {
         return objects(plan.path("nodes"));
-    }
-
-    /** The nodes that a node reads from, in the order of its inputs. */
-    public List<ObjectNode> inputs(JsonNode node) {
-        List<ObjectNode> inputs = new ArrayList<>();
-        for (JsonNode edge : plan.path("edges")) {
-            if (edge.path("target").asInt() == id(node)) {
-                inputs.add(node(edge.path("source").asInt()));
-            }
-        }
-        return inputs;
     }
 
     public ObjectNode node(int id) {
@@ -89,44 +75,6 @@ public final class CompiledPlanJson {
         return objects;
     }
 
-    /** Removes all other nodes, with their edges. */
-    public void retain(Set<Integer> ids) {
-        remove("nodes", node -> !ids.contains(id(node)));
-        remove(
-                "edges",
-                edge -> !ids.contains(edge.path("source").asInt())
-                        || !ids.contains(edge.path("target").asInt()));
-    }
-
-    private void remove(String list, Predicate<JsonNode> unwanted) {
-        List<ObjectNode> kept =
-                objects(plan.path(list)).stream().filter(unwanted.negate()).toList();
-        plan.putArray(list).addAll(kept);
-    }
-
-    /**
-     * Gives the nodes new ids, and updates the edges.
-     *
-     * @param newIds the new id for the current id of each node
-     */
-    public void renumber(Map<Integer, Integer> newIds) {
-        for (ObjectNode node : nodes()) {
-            renumber(node, "id", newIds);
-        }
-        for (ObjectNode edge : objects(plan.path("edges"))) {
-            renumber(edge, "source", newIds);
-            renumber(edge, "target", newIds);
-        }
-    }
-
-    private static void renumber(ObjectNode holder, String field, Map<Integer, Integer> newIds) {
-        Integer id = newIds.get(holder.path(field).asInt());
-        if (id == null) {
-            throw new IllegalStateException("The plan's node " + holder.path(field) + " has no new id");
-        }
-        holder.put(field, id);
-    }
-
     /** The plan without white space. */
     public String toJson() {
         return plan.toString();
@@ -153,11 +101,6 @@ public final class CompiledPlanJson {
     /** The table that a node scans, with its {@code identifier} and {@code resolvedTable}; a missing node if it scans none. */
     public static JsonNode sourceTable(JsonNode node) {
         return node.path("scanTableSource").path("table");
-    }
-
-    /** The table that a node looks rows up in; see {@link #sourceTable}. */
-    public static JsonNode lookupTable(JsonNode node) {
-        return node.path("temporalTable").path("lookupTableSource").path("table");
     }
 
     /** The table that a node writes to; see {@link #sourceTable}. */

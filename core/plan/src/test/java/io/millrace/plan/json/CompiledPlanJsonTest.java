@@ -2,11 +2,8 @@ package io.millrace.plan.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class CompiledPlanJsonTest {
@@ -18,19 +15,6 @@ class CompiledPlanJsonTest {
               {"id": 9, "type": "stream-exec-join_1"}],
              "edges": [{"source": 8, "target": 9}, {"source": 7, "target": 9}]}
             """;
-
-    @Test
-    void renumberingKeepsTheGraph() {
-        CompiledPlanJson plan = CompiledPlanJson.parse(PLAN);
-        plan.renumber(Map.of(7, 8, 8, 7, 9, 1));
-
-        CompiledPlanJson written = CompiledPlanJson.parse(plan.toJson());
-        List<ObjectNode> nodes = written.nodes();
-        assertThat(nodes.stream().map(CompiledPlanJson::id)).containsExactly(8, 7, 1);
-        assertThat(written.inputs(nodes.get(2)).stream().map(CompiledPlanJson::type))
-                .containsExactly("stream-exec-values", "stream-exec-table-source-scan");
-        assertThatIllegalStateException().isThrownBy(() -> written.renumber(Map.of(8, 1)));
-    }
 
     @Test
     void editedOptionsAreWritten() {

@@ -333,14 +333,6 @@ final class ClusterPipeline {
         become(checkpoint == null || !isRetained ? now.stopped(now.savepoint()) : now.stopped(checkpoint));
     }
 
-    void abandon() {
-        try {
-            cluster.cancel(now.jobId());
-        } catch (MillraceException e) {
-            // It was never there, or has ended.
-        }
-    }
-
     /** Throws its state away, and what it wrote to served tables. */
     void reset() {
         discard();

@@ -41,7 +41,6 @@ import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.NullType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
-import org.apache.flink.types.RowKind;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,16 +65,6 @@ public final class TableTraits {
         return connector == null
                 ? table.isView()
                 : connector.isOnlyLookedUp() || connector.isBounded(definition(table));
-    }
-
-    /** The kinds of rows that reading the table gives; all kinds for a connector or format of Flink's. */
-    public Set<RowKind> rowKinds(PlannedTable table) {
-        Connector connector = connector(table);
-        try {
-            return connector == null ? Set.of(RowKind.values()) : connector.sourceRowKinds(definition(table));
-        } catch (NotNativeException e) {
-            return Set.of(RowKind.values());
-        }
     }
 
     /** See {@link Connector#isRereadOnRestart}. */

@@ -406,14 +406,6 @@ public final class Service implements PipelineControl, AutoCloseable {
         }
     }
 
-    /** The first pipeline that has failed, tried again or not. */
-    public Optional<PipelineStatus> failed() {
-        return statuses().stream()
-                .filter(status ->
-                        status.state() == PipelineStatus.State.FAILED || status.state() == PipelineStatus.State.WAITING)
-                .findFirst();
-    }
-
     @Override
     public @Nullable PipelineStatus apply(String name, Action action) {
         requireLead();

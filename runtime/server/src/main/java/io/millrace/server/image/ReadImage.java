@@ -37,13 +37,6 @@ public record ReadImage(
             List<ServedIndex> indexes,
             @Nullable List<RowPolicy> policies,
             RelationPrivileges privileges) {
-        public Table(
-                Object identity,
-                TableDescriptor descriptor,
-                List<ServedIndex> indexes,
-                @Nullable List<RowPolicy> policies) {
-            this(identity, descriptor, indexes, policies, RelationPrivileges.CLOSED);
-        }
 
         public static Table of(ServedTable table, RowPolicies policies) {
             return new Table(

@@ -3,6 +3,7 @@ package io.millrace.server.image;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.base.RowPolicy;
+import io.millrace.base.privileges.RelationPrivileges;
 import io.millrace.serve.log.TableCatalog;
 import io.millrace.serve.table.RowPolicies;
 import io.millrace.serve.table.TableColumn;
@@ -50,7 +51,9 @@ class TableEntriesTest {
         return new ReadImage(
                         1,
                         ReadSchema.EMPTY,
-                        Map.of("t", new ReadImage.Table("t", table("t"), List.of(), committed)),
+                        Map.of(
+                                "t",
+                                new ReadImage.Table("t", table("t"), List.of(), committed, RelationPrivileges.CLOSED)),
                         Map.of(),
                         null)
                 .during(RowPolicies.NONE.with(table("t"), current), Map.of())

@@ -18,7 +18,6 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
 
@@ -52,28 +51,6 @@ final class GrandTotals {
                         plan.nodes().stream()
                                 .flatMap(node -> totals.changed.getOrDefault(node.id(), List.of(node)).stream())
                                 .toList());
-    }
-
-    /** Follows one copy of the rows to its aggregate. */
-    private static void addFilters(
-            Plan plan, PlanNode node, List<Expression> copy, List<Expression> passed, List<Expression> filters) {
-        for (Plan.Edge edge : plan.readers(node)) {
-            PlanNode reader = plan.node(edge.target());
-            if (reader instanceof Exchange) {
-                addFilters(plan, reader, copy, passed, filters);
-            } else if (reader instanceof Calc calc) {
-                Stream<Expression> own =
-                        Stream.<Expression>ofNullable(calc.condition()).map(condition -> over(condition, copy));
-                addFilters(
-                        plan,
-                        calc,
-                        behind(List.of(calc), copy),
-                        Stream.concat(passed.stream(), own).toList(),
-                        filters);
-            } else if (reader instanceof GroupAggregate aggregate && isForAll(aggregate, copy)) {
-                filters.addAll(passed);
-            }
-        }
     }
 
     private void separate(GroupAggregate aggregate) {

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * How an objective fares.
  *
- * @param measuredMillis the latency or age now; null without recent events, and on Flink
+ * @param measuredMillis the latency or age now; null without recent events
  * @param budgetLeft share of the budget; below 0 when it is overspent
  * @param burnRate of the last hour; at 1 the budget lasts exactly for the period
  * @param burning whether it goes so fast that there is an alert

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * computed here, from two samples.
  *
  * @param name unique among the pipelines of this process
- * @param note one sentence for people, for example why the pipeline runs on Flink or why it failed; null for none
+ * @param note one sentence for people, for example why the pipeline failed; null for none
  * @param latencyP50Millis median time from an event's arrival in the log to its result, null until there is one
  * @param epochs epochs committed (checkpoints, on Flink)
  * @param deadLetters events given up on, each kept in the dead-letter topic
@@ -328,35 +328,7 @@ public record PipelineStatus(
             long leftOutRows,
             @Nullable CommitPath commitPath,
             @Nullable Double cpuSeconds,
-            @Nullable String place) {
-        /** One that does not wait for the watermark, as far as is known. */
-        public Node(
-                String id,
-                String name,
-                Kind kind,
-                long rowsIn,
-                long rowsOut,
-                long lateRows,
-                long stateRows,
-                long stateBytes) {
-            this(
-                    id,
-                    name,
-                    name,
-                    kind,
-                    rowsIn,
-                    rowsOut,
-                    lateRows,
-                    stateRows,
-                    stateBytes,
-                    null,
-                    null,
-                    0,
-                    null,
-                    null,
-                    null);
-        }
-    }
+            @Nullable String place) {}
 
     /** Where the epochs of a served table become durable, and why there. */
     public record CommitPath(String backend, String reason) {}
@@ -401,16 +373,5 @@ public record PipelineStatus(
             @Nullable Long lag,
             @Nullable Long watermarkMillis,
             long rows,
-            Activity activity) {
-        /** An active one. */
-        public Split(
-                String node,
-                String topic,
-                String split,
-                @Nullable Long lag,
-                @Nullable Long watermarkMillis,
-                long rows) {
-            this(node, topic, split, lag, watermarkMillis, rows, Activity.ACTIVE);
-        }
-    }
+            Activity activity) {}
 }

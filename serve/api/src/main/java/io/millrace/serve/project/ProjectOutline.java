@@ -43,18 +43,7 @@ public record ProjectOutline(List<Node> nodes, List<Edge> edges) {
             @Nullable String connector,
             List<String> pipelines,
             List<Statement> statements,
-            String folder) {
-        /** One in the top folder. */
-        public Node(
-                String id,
-                String name,
-                Kind kind,
-                @Nullable String connector,
-                List<String> pipelines,
-                List<Statement> statements) {
-            this(id, name, kind, connector, pipelines, statements, "");
-        }
-    }
+            String folder) {}
 
     /** @param sql as it is in the file, with passwords masked */
     public record Statement(String file, int line, String sql) {}

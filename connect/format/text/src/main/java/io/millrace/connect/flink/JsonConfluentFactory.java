@@ -5,7 +5,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.apache.flink.configuration.ConfigOption;
 
-/** {@code json-confluent} on Flink. */
+/** Makes {@code json-confluent} known to Flink's validator and connectors. */
 public final class JsonConfluentFactory extends EventFormatFactory {
     public JsonConfluentFactory() {
         super("json-confluent", options());

@@ -5,7 +5,6 @@ import io.millrace.plan.ArrayUses;
 import io.millrace.plan.InferredTable;
 import io.millrace.plan.postgres.JsonStrings;
 import java.util.Locale;
-import java.util.Map;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.formats.json.JsonFormatOptions;
@@ -49,31 +48,6 @@ record JsonOptions(
     /** Nor is this: the feed of a database sets it. */
     private static final ConfigOption<Boolean> EXACT =
             ConfigOptions.key("millrace.exact").booleanType().defaultValue(false);
-
-    /** With Flink's options only. */
-    JsonOptions(
-            boolean failOnMissingField,
-            boolean ignoreParseErrors,
-            boolean iso8601,
-            MapNullKeyMode mapNullKeyMode,
-            String mapNullKeyLiteral,
-            boolean decimalsPlain,
-            boolean omitNulls) {
-        this(
-                failOnMissingField,
-                ignoreParseErrors,
-                iso8601,
-                mapNullKeyMode,
-                mapNullKeyLiteral,
-                decimalsPlain,
-                omitNulls,
-                false,
-                false,
-                false,
-                false,
-                null,
-                new ArrayUses(Map.of()));
-    }
 
     static JsonOptions read(TableOptions options) {
         // Which of Flink's two decoders to use: they promise the same rows, and this one has them by itself.

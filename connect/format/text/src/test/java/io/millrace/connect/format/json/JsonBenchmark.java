@@ -47,7 +47,7 @@ final class JsonBenchmark {
 
     public static void main(String[] args) throws Exception {
         byte[][] events = events();
-        JsonOptions options = new JsonOptions(false, false, false, MapNullKeyMode.FAIL, "null", false, false);
+        JsonOptions options = FlinkJsonOptions.of(false, false, false, MapNullKeyMode.FAIL, "null", false, false);
         for (int repeat = 0; repeat < 2; repeat++) {
             measure("decode 7 of 7 columns", () -> decode(events, options, 7));
             measure("decode 3 of 7 columns", () -> decode(events, options, 3));

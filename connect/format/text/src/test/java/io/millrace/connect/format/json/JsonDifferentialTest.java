@@ -151,8 +151,8 @@ class JsonDifferentialTest {
         Decoders(RowType type, boolean iso8601, boolean ignoreErrors, boolean failOnMissing) throws Exception {
             this.type = type;
             this.ignoreErrors = ignoreErrors;
-            JsonOptions options =
-                    new JsonOptions(failOnMissing, ignoreErrors, iso8601, MapNullKeyMode.FAIL, "null", false, false);
+            JsonOptions options = FlinkJsonOptions.of(
+                    failOnMissing, ignoreErrors, iso8601, MapNullKeyMode.FAIL, "null", false, false);
             ours = new JsonDecoder(DecoderRequest.all(type), options);
             TypeInformation<RowData> info = TypeInformation.of(RowData.class);
             TimestampFormat timestamps = iso8601 ? TimestampFormat.ISO_8601 : TimestampFormat.SQL;

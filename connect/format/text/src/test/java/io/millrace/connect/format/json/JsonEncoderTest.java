@@ -47,13 +47,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The bytes of our encoder are those of Flink's. */
 class JsonEncoderTest {
     private static final JsonOptions PLAIN =
-            new JsonOptions(false, false, false, MapNullKeyMode.FAIL, "null", false, false);
+            FlinkJsonOptions.of(false, false, false, MapNullKeyMode.FAIL, "null", false, false);
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void randomRowsGiveTheBytesOfFlink(long seed) throws Exception {
         Random random = new Random(seed);
-        JsonOptions options = new JsonOptions(
+        JsonOptions options = FlinkJsonOptions.of(
                 false,
                 false,
                 seed % 2 == 0,
@@ -84,7 +84,7 @@ class JsonEncoderTest {
         }
         Batch batch = builder.build();
         check(batch, type, PLAIN);
-        check(batch, type, new JsonOptions(false, false, false, MapNullKeyMode.FAIL, "null", true, false));
+        check(batch, type, FlinkJsonOptions.of(false, false, false, MapNullKeyMode.FAIL, "null", true, false));
     }
 
     @Test
