@@ -141,6 +141,15 @@ class OrdinarySchemaTest {
     }
 
     @Test
+    void namesFollowTheSearchPath() throws Exception {
+        try {
+            compare(Files.readAllLines(SCRIPTS.resolve("search-path.txt")));
+        } finally {
+            postgres.execute("DROP SCHEMA IF EXISTS north, south CASCADE");
+        }
+    }
+
+    @Test
     @Tag("extended")
     void migrationsKeepTheRows() throws Exception {
         try {
