@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 
 /**
  * The Jackson mappers of the process. Each is thread-safe, and is created on first use.
@@ -51,6 +52,42 @@ public final class Json {
     /** Reads the first value of a text; a missing node if it has none. */
     public static JsonNode parse(byte[] text) throws IOException {
         return mapper().readTree(text);
+    }
+
+    /** For a value that is known to have a JSON form. */
+    public static byte[] bytes(Object value) {
+        try {
+            return mapper().writeValueAsBytes(value);
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot write " + value.getClass() + " as JSON.", e);
+        }
+    }
+
+    /** The same as a string. */
+    public static String text(Object value) {
+        try {
+            return mapper().writeValueAsString(value);
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot write " + value.getClass() + " as JSON.", e);
+        }
+    }
+
+    /** For JSON that Millrace has written itself. */
+    public static <T> T read(byte[] json, Class<T> type) {
+        try {
+            return mapper().readValue(json, type);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The same as a tree whose numbers keep their digits. */
+    public static JsonNode exactTree(byte[] json) {
+        try {
+            return exactMapper().readTree(json);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static final class Default {

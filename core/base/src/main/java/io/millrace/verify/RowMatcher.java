@@ -70,7 +70,7 @@ public final class RowMatcher implements AutoCloseable {
             return Json.exactMapper()
                     .writer()
                     .with(JsonNodeFeature.WRITE_PROPERTIES_SORTED)
-                    .writeValueAsBytes(select(parse(row), names));
+                    .writeValueAsBytes(select(Json.exactTree(row), names));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -84,14 +84,6 @@ public final class RowMatcher implements AutoCloseable {
 
     private static JsonNode value(JsonNode row, String column) {
         return Objects.requireNonNullElse(row.get(column), NullNode.getInstance());
-    }
-
-    private static JsonNode parse(byte[] json) {
-        try {
-            return Json.exactMapper().readTree(json);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /** Sets the row that a key should have. */
@@ -205,8 +197,8 @@ public final class RowMatcher implements AutoCloseable {
     }
 
     private List<String> differingColumns(byte[] wanted, byte[] row) {
-        JsonNode one = parse(wanted);
-        JsonNode other = parse(row);
+        JsonNode one = Json.exactTree(wanted);
+        JsonNode other = Json.exactTree(row);
         return columns.stream()
                 .filter(column -> !isSameValue(column, value(one, column), value(other, column)))
                 .toList();
@@ -254,9 +246,9 @@ public final class RowMatcher implements AutoCloseable {
             if (samples.size() < Differences.MAX_SAMPLES) {
                 List<String> shown = wanted.length == 0 || row.length == 0 ? columns : differingColumns(wanted, row);
                 samples.add(new Differences.Sample(
-                        shorten(parse(key)),
-                        wanted.length == 0 ? null : shorten(select(parse(wanted), shown)),
-                        row.length == 0 ? null : shorten(select(parse(row), shown))));
+                        shorten(Json.exactTree(key)),
+                        wanted.length == 0 ? null : shorten(select(Json.exactTree(wanted), shown)),
+                        row.length == 0 ? null : shorten(select(Json.exactTree(row), shown))));
             }
         }
     }

@@ -59,11 +59,7 @@ final class ReadStates {
         states.subList(0, newest).clear();
         safe = noted;
         noted = states.get(0).checkpoint();
-        try {
-            return JSON.writeValueAsString(states.get(0));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException(e);
-        }
+        return Json.text(states.get(0));
     }
 
     synchronized void recall(String notes) {

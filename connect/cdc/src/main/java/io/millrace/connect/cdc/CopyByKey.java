@@ -46,7 +46,7 @@ public final class CopyByKey implements SnapshotQuery {
         config.putIfAbsent("snapshot.query.mode", "custom");
         config.putIfAbsent("snapshot.query.mode.custom.name", NAME);
         config.putIfAbsent("column.propagate.source.type", ".*"); // see SqlDialect
-        config.put(KEYS, text(Boolean.parseBoolean(config.get(DatabaseOptions.ORDERED_COPY)) ? keys : Map.of()));
+        config.put(KEYS, Json.text(Boolean.parseBoolean(config.get(DatabaseOptions.ORDERED_COPY)) ? keys : Map.of()));
         if (config.containsKey("schema.history.internal")) {
             config.put("schema.history.internal", "io.debezium.relational.history.MemorySchemaHistory");
             config.put("schema.history.internal.store.only.captured.tables.ddl", "true");
@@ -60,7 +60,7 @@ public final class CopyByKey implements SnapshotQuery {
      */
     static Map<String, String> resumed(Map<String, String> config, Map<String, List<String>> after) {
         Map<String, String> all = new HashMap<>(config);
-        all.put(AFTER, text(isResumable(config) ? after : Map.of()));
+        all.put(AFTER, Json.text(isResumable(config) ? after : Map.of()));
         return all;
     }
 
@@ -68,19 +68,19 @@ public final class CopyByKey implements SnapshotQuery {
     static Map<String, String> restricted(Map<String, String> config, String condition) {
         Map<String, String> all = new HashMap<>(config);
         all.put(CONDITION, condition);
-        all.put(KEYS, text(Map.of()));
+        all.put(KEYS, Json.text(Map.of()));
         all.put(DatabaseOptions.ORDERED_COPY, "false");
         return all;
     }
 
     /** The setting that has expressions selected in place of some columns; by table and column, both in the database's quotes. */
     static Map<String, String> selecting(Map<String, Map<String, String>> expressions) {
-        return Map.of(EXPRESSIONS, text(expressions));
+        return Map.of(EXPRESSIONS, Json.text(expressions));
     }
 
     /** The setting that leaves out the rows that other tables add to these by inheritance. Those are copied by themselves. */
     static Map<String, String> withoutChildren(List<String> tables) {
-        return Map.of(ONLY, text(tables));
+        return Map.of(ONLY, Json.text(tables));
     }
 
     /** Whether a copy reads rows in the order of their key, and nothing else of its configuration decides how. */
@@ -95,14 +95,6 @@ public final class CopyByKey implements SnapshotQuery {
     static boolean isUsedBy(Map<String, String> config) {
         return config.getOrDefault("snapshot.query.mode", "custom").equals("custom")
                 && config.getOrDefault("snapshot.query.mode.custom.name", NAME).equals(NAME);
-    }
-
-    private static String text(Object value) {
-        try {
-            return JSON.writeValueAsString(value);
-        } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException(e);
-        }
     }
 
     @Override

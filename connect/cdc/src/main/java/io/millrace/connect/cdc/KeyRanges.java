@@ -6,8 +6,6 @@ import io.millrace.connect.OutputSettings;
 import io.millrace.connect.cdc.CatalogConnection.Row;
 import io.millrace.verify.RangeMatcher.Checksum;
 import io.millrace.verify.RowPace;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -186,7 +184,7 @@ final class KeyRanges {
 
     /** The same as {@link #hashSql}, for a row of the topic. */
     long hash(byte[] json) {
-        JsonNode row = parse(json);
+        JsonNode row = Json.exactTree(json);
         StringBuilder fields = new StringBuilder();
         for (ColumnText column : columns) {
             JsonNode value = row.path(column.column().name());
@@ -208,7 +206,7 @@ final class KeyRanges {
 
     /** The index of the range that a key of the topic is taken to be in. */
     int rangeOf(byte[] json) {
-        JsonNode values = parse(json);
+        JsonNode values = Json.exactTree(json);
         List<String> texts = key.stream()
                 .map(part -> Objects.requireNonNullElse(
                         part.text(values.path(part.column().name())), ""))
@@ -286,13 +284,5 @@ final class KeyRanges {
 
     private static List<String> names(List<ColumnText> columns) {
         return columns.stream().map(ColumnText::name).toList();
-    }
-
-    private static JsonNode parse(byte[] json) {
-        try {
-            return Json.exactMapper().readTree(json);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

@@ -169,16 +169,8 @@ final class KeylessRows implements AutoCloseable {
     }
 
     static byte[] bytes(FeedEvent row) {
-        try {
-            return Json.mapper()
-                    .writeValueAsBytes(new Stored(
-                            requireNonNull(row.key()),
-                            requireNonNull(row.value()),
-                            row.timestampMillis(),
-                            row.headers()));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Json.bytes(new Stored(
+                requireNonNull(row.key()), requireNonNull(row.value()), row.timestampMillis(), row.headers()));
     }
 
     static FeedEvent event(byte[] bytes) {

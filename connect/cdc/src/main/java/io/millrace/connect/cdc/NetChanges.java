@@ -6,7 +6,6 @@ import io.millrace.connect.feed.FeedEvent;
 import io.millrace.spill.MemoryBudget;
 import io.millrace.spill.SpillingMap;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -92,11 +91,7 @@ final class NetChanges implements AutoCloseable {
     }
 
     private static List<Version> parse(byte[] stored) {
-        try {
-            return List.of(JSON.readValue(stored, Version[].class));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return List.of(Json.read(stored, Version[].class));
     }
 
     @Override

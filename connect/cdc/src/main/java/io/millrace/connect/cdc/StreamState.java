@@ -210,21 +210,13 @@ final class StreamState {
         log.write(
                 events,
                 new FeedStream.Stored(
-                        hasNewOffset ? json(offset == null ? Map.of() : offset) : null,
-                        hasNewTables ? json(state) : null));
+                        hasNewOffset ? Json.text(offset == null ? Map.of() : offset) : null,
+                        hasNewTables ? Json.text(state) : null));
         storedTables = state;
         if (hasNewOffset) {
             storedOffset = offset;
             positionDueNanos = System.nanoTime() + positionIntervalNanos;
             Optional.ofNullable(offset).ifPresent(onStored);
-        }
-    }
-
-    private static String json(Object value) {
-        try {
-            return JSON.writeValueAsString(value);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException(e);
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.millrace.connect.kafka;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.base.Json;
@@ -68,7 +67,7 @@ final class EpochMarkers {
         this.writer = writer;
         this.properties = properties;
         this.retries = retries;
-        this.key = json(Json.mapper().createObjectNode().put("writer", writer));
+        this.key = Json.bytes(Json.mapper().createObjectNode().put("writer", writer));
     }
 
     static NewTopic topic() {
@@ -78,11 +77,14 @@ final class EpochMarkers {
     /** Makes a lineage the owner of the served table in a topic. */
     static ProducerRecord<byte[], byte[]> ownerEvent(String topic, String lineage) {
         return new ProducerRecord<>(
-                TOPIC, 0, ownerKey(topic), json(Json.mapper().createObjectNode().put("lineage", lineage)));
+                TOPIC,
+                0,
+                ownerKey(topic),
+                Json.bytes(Json.mapper().createObjectNode().put("lineage", lineage)));
     }
 
     private static byte[] ownerKey(String topic) {
-        return json(Json.mapper().createObjectNode().put("table", topic));
+        return Json.bytes(Json.mapper().createObjectNode().put("table", topic));
     }
 
     /** The lineage of the newest {@link #ownerEvent}; null if there is none. */
@@ -115,14 +117,6 @@ final class EpochMarkers {
     private static void appendQuoted(String text, StringBuilder json) {
         JsonStringEncoder.getInstance().quoteAsString(text, json.append('"'));
         json.append('"');
-    }
-
-    private static byte[] json(JsonNode node) {
-        try {
-            return Json.mapper().writeValueAsBytes(node);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     /**

@@ -153,7 +153,7 @@ final class FeedDirectory {
     }
 
     static String digest(List<?> values) {
-        return UUID.nameUUIDFromBytes(json(values)).toString();
+        return UUID.nameUUIDFromBytes(Json.bytes(values)).toString();
     }
 
     /** The table with only the inputs that its feed reads. */
@@ -333,19 +333,11 @@ final class FeedDirectory {
                 producer.send(new ProducerRecord<>(FeedLog.POSITIONS, 0, key, null))
                         .get();
             }
-            producer.send(new ProducerRecord<>(InternalTopics.FEED_SOURCES, 0, key, json(feed)))
+            producer.send(new ProducerRecord<>(InternalTopics.FEED_SOURCES, 0, key, Json.bytes(feed)))
                     .get();
             return true;
         } catch (ExecutionException e) {
             throw e.getCause() instanceof KafkaException cause ? cause : new KafkaException(e);
-        }
-    }
-
-    private static byte[] json(Object value) {
-        try {
-            return JSON.writeValueAsBytes(value);
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
         }
     }
 }

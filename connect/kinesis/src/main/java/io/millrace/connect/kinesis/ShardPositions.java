@@ -47,11 +47,7 @@ final class ShardPositions {
     }
 
     String text() {
-        try {
-            return JSON.writeValueAsString(byShard);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException(e);
-        }
+        return Json.text(byShard);
     }
 
     boolean isEmpty() {

@@ -1,6 +1,5 @@
 package io.millrace.connect.opensearch;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.millrace.base.Json;
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.format.Encoder;
@@ -63,11 +62,7 @@ record DocumentForm(
     }
 
     private static String names(RowType type) {
-        try {
-            return Json.mapper().writeValueAsString(type.getFieldNames());
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException(e);
-        }
+        return Json.text(type.getFieldNames());
     }
 
     private static byte[] utf8(String text) {

@@ -1,7 +1,5 @@
 package io.millrace.connect.plugin;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.base.Json;
 import io.millrace.base.Threads;
 import io.millrace.connect.ErrorTable;
@@ -35,7 +33,6 @@ final class PluginDelivery implements AutoCloseable {
     private static final long QUIET_MILLIS = 100;
     private static final long FLUSH_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long CLOSE_MILLIS = 10_000;
-    private static final ObjectMapper JSON = Json.mapper();
 
     /** More records that are not safe yet are not kept for a second attempt. */
     private static final int MOST_KEPT = 100_000;
@@ -267,15 +264,10 @@ final class PluginDelivery implements AutoCloseable {
 
     private Future<Void> refuse(SinkRecord record, Throwable reason) {
         ConnectJson form = new ConnectJson();
-        try {
-            byte[] key =
-                    record.key() == null ? null : JSON.writeValueAsBytes(form.of(record.keySchema(), record.key()));
-            byte[] value = JSON.writeValueAsBytes(form.of(record.valueSchema(), record.value()));
-            refused.add(DeadLetter.refused(key, value, table, String.valueOf(reason.getMessage())));
-            return CompletableFuture.completedFuture(null);
-        } catch (JsonProcessingException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        byte[] key = record.key() == null ? null : Json.bytes(form.of(record.keySchema(), record.key()));
+        byte[] value = Json.bytes(form.of(record.valueSchema(), record.value()));
+        refused.add(DeadLetter.refused(key, value, table, String.valueOf(reason.getMessage())));
+        return CompletableFuture.completedFuture(null);
     }
 
     List<DeadLetter> takeRefused() {

@@ -105,11 +105,7 @@ final class TopicPositions {
         Map<String, String> texts = new TreeMap<>();
         consecutive.forEach((partition, last) -> texts.put(PRODUCER_OF + partition, last.id() + " " + last.producer()));
         byPartition.forEach((partition, position) -> texts.put(partition, position.text()));
-        try {
-            return JSON.writeValueAsString(texts);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException(e);
-        }
+        return Json.text(texts);
     }
 
     /** Returns whether a message is not in the log yet, and from now on counts it as there. */

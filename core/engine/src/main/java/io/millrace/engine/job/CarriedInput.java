@@ -126,9 +126,9 @@ public final class CarriedInput {
             Blobs lane = lanes.get(plan.laneOfSource(pipeline, source));
             String blob = BlobNames.source(pipeline, source);
             if (lane != null && changes.newLinks().contains(source)) {
-                lane.put(blob, Message.json(gatherSplits(source, lane)));
+                lane.put(blob, Json.bytes(gatherSplits(source, lane)));
             } else if (lane != null && changes.backlogs().containsKey(source) && !lane.has(blob)) {
-                lane.put(blob, Message.json(changes.backlogs().get(source)));
+                lane.put(blob, Json.bytes(changes.backlogs().get(source)));
             }
         }
     }
@@ -162,7 +162,7 @@ public final class CarriedInput {
             readJournals(indexInWriter, single, 0, tail, BlobNames.journals(pipeline));
         }
         if (changes.wasCandidate()) {
-            tail.put(BlobNames.switching(pipeline), Message.json(changes.replacesTable()));
+            tail.put(BlobNames.switching(pipeline), Json.bytes(changes.replacesTable()));
         }
         Integer predecessor = changes.predecessor();
         if (predecessor != null) {

@@ -2,6 +2,7 @@ package io.millrace.engine.job;
 
 import static java.util.Objects.requireNonNull;
 
+import io.millrace.base.Json;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -76,7 +77,7 @@ public final class CarriedState {
                 WriterLayout layout = WriterLayout.of(plan, pipeline);
                 if (stage == plan.tailStage()) {
                     Blobs tail = requireNonNull(lanes.get(0));
-                    tail.put(BlobNames.writers(pipeline), Message.json(layout.writers()));
+                    tail.put(BlobNames.writers(pipeline), Json.bytes(layout.writers()));
                     write(tail, pipeline, journalsName(pipeline));
                     continue;
                 }

@@ -1,5 +1,6 @@
 package io.millrace.engine.job;
 
+import io.millrace.base.Json;
 import io.millrace.data.BatchCodec;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.Source;
@@ -236,7 +237,7 @@ final class HostedSlice implements AutoCloseable {
     void beforeCheckpoint() {
         output.flush();
         frontiers = input == null ? Map.of() : input.frontiers();
-        byte[] json = Message.json(progress());
+        byte[] json = Json.bytes(progress());
         context.sendToTail(
                 Message.Type.PROGRESS,
                 pipeline,

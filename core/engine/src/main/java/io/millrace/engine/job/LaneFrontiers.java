@@ -69,7 +69,7 @@ final class LaneFrontiers {
         blobs.forEach((lane, own) -> frontiers.forEach((source, frontier) -> {
             Frontier part = inLane(plan, pipeline, source, frontier, lane);
             if (part != null) {
-                own.put(BlobNames.source(pipeline, source), Message.json(part));
+                own.put(BlobNames.source(pipeline, source), Json.bytes(part));
             }
         }));
     }

@@ -1,8 +1,6 @@
 package io.millrace.engine.job;
 
 import io.millrace.base.Json;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
 /**
@@ -41,21 +39,9 @@ record Message(Type type, int stage, int pipeline, int rows, ByteBuffer body) {
         return new Message(type, stage, pipeline, 0, ByteBuffer.wrap(body));
     }
 
-    static byte[] json(Object value) {
-        try {
-            return Json.mapper().writeValueAsBytes(value);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     /** Reads the rest of a buffer. */
     static <T> T parse(ByteBuffer json, Class<T> type) {
-        try {
-            return Json.mapper().readValue(rest(json), type);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Json.read(rest(json), type);
     }
 
     static byte[] rest(ByteBuffer in) {

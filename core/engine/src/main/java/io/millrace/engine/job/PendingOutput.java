@@ -1,5 +1,6 @@
 package io.millrace.engine.job;
 
+import io.millrace.base.Json;
 import io.millrace.data.Batch;
 import io.millrace.data.BatchCodec;
 import io.millrace.dataflow.DeadLetter;
@@ -65,7 +66,7 @@ final class PendingOutput {
     }
 
     static ByteBuffer deadLetters(int pipeline, long epoch, List<DeadLetter> letters) {
-        byte[] json = Message.json(letters);
+        byte[] json = Json.bytes(letters);
         return ByteBuffer.allocate(HEADER_BYTES + json.length)
                 .putInt(pipeline)
                 .putInt(DEAD_LETTERS)

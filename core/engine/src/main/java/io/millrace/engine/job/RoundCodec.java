@@ -1,5 +1,6 @@
 package io.millrace.engine.job;
 
+import io.millrace.base.Json;
 import io.millrace.dataflow.Idleness;
 import io.millrace.engine.epoch.SplitName;
 import io.millrace.engine.run.SplitCounters;
@@ -135,7 +136,7 @@ final class RoundCodec {
     }
 
     private static void writeJson(Collection<?> values, RecordWriter out) {
-        out.writeBytes(values.isEmpty() ? new byte[0] : Message.json(values));
+        out.writeBytes(values.isEmpty() ? new byte[0] : Json.bytes(values));
     }
 
     private static <T> List<T> readJson(RecordReader in, Class<T[]> type) {

@@ -1,5 +1,6 @@
 package io.millrace.engine.job;
 
+import io.millrace.base.Json;
 import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.Source;
 import io.millrace.dataflow.VersionedSink;
@@ -138,7 +139,7 @@ public final class StateImport {
                         frontier == null ? null : LaneFrontiers.inLane(plan, pipeline, node.index(), frontier, lane);
                 if (own != null) {
                     try (OutputStream out = blob(stage, lane, BlobNames.source(pipeline, node.index()), chunks)) {
-                        out.write(Message.json(own));
+                        out.write(Json.bytes(own));
                     }
                 }
             }

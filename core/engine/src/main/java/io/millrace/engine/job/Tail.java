@@ -193,7 +193,7 @@ public final class Tail extends JobTask {
         thread.await();
         saveJournals();
         exchange.leave(plan, plan.tailStage(), Map.of(0, blobs), chunk -> log.export(chunk.encode()));
-        log.export(new StateChunk(0, 0, BlobNames.CHECKPOINT, 0, Message.json(current.with(Map.of()))).encode());
+        log.export(new StateChunk(0, 0, BlobNames.CHECKPOINT, 0, Json.bytes(current.with(Map.of()))).encode());
     }
 
     private void deliver(WriteOrders.Due due) {
@@ -237,7 +237,7 @@ public final class Tail extends JobTask {
                 pipeline, slices.values().stream().reduce(PipelineProgress.NOTHING, PipelineProgress::plus)));
         TailCheckpoint checkpoint = current.with(merged);
         if (hasRun) {
-            blobs.put(BlobNames.CHECKPOINT, Message.json(checkpoint));
+            blobs.put(BlobNames.CHECKPOINT, Json.bytes(checkpoint));
         }
         checkpoints.put(id, orders.describe(id, checkpoint));
         conductor.checkpointTaken(checkpoint.isWhole());

@@ -1,5 +1,6 @@
 package io.millrace.engine.job;
 
+import io.millrace.base.Json;
 import io.millrace.engine.run.CloseSteps;
 import io.millrace.engine.run.Lanes;
 import java.io.IOException;
@@ -172,7 +173,7 @@ public final class WriterTask extends JobTask {
     }
 
     private void tell(Message.Type type, Object value) {
-        frames.send(lanes.first(), new Message(type, plan.tailStage(), 0, 0, ByteBuffer.wrap(Message.json(value))));
+        frames.send(lanes.first(), new Message(type, plan.tailStage(), 0, 0, ByteBuffer.wrap(Json.bytes(value))));
     }
 
     @Override

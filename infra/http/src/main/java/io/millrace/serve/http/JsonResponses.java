@@ -1,6 +1,5 @@
 package io.millrace.serve.http;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.javalin.http.Context;
 import io.millrace.base.Json;
 
@@ -11,16 +10,8 @@ public final class JsonResponses {
 
     private JsonResponses() {}
 
-    public static byte[] bytes(Object value) {
-        try {
-            return Json.mapper().writeValueAsBytes(value);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("Cannot write " + value.getClass() + " as JSON.", e);
-        }
-    }
-
     public static void answer(Context context, Object value) {
-        answer(context, bytes(value));
+        answer(context, Json.bytes(value));
     }
 
     static void answer(Context context, byte[] json) {

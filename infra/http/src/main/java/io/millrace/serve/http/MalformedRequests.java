@@ -1,5 +1,6 @@
 package io.millrace.serve.http;
 
+import io.millrace.base.Json;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.eclipse.jetty.http.HttpHeader;
@@ -35,7 +36,7 @@ final class MalformedRequests implements Request.Handler {
         };
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, JsonResponses.TYPE);
 
-        response.write(true, ByteBuffer.wrap(JsonResponses.bytes(error.body())), callback);
+        response.write(true, ByteBuffer.wrap(Json.bytes(error.body())), callback);
         return true;
     }
 }

@@ -1,7 +1,5 @@
 package io.millrace.app.deploy;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.app.job.JobStart;
 import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
@@ -73,8 +71,6 @@ public final class KubernetesFiles {
             "abfs:", "flink-azure-fs-hadoop",
             "abfss:", "flink-azure-fs-hadoop");
 
-    private static final ObjectMapper JSON = Json.mapper();
-
     private KubernetesFiles() {}
 
     /**
@@ -102,14 +98,14 @@ public final class KubernetesFiles {
         String jarUri = Objects.requireNonNullElse(operator.jarFolder(), IN_IMAGE) + job.jar();
         String version = EnvironmentInformation.getVersion();
         return TEXT.formatted(
-                text(job.jobId()),
-                text(Objects.requireNonNullElse(operator.image(), "flink:" + version)),
+                Json.text(job.jobId()),
+                Json.text(Objects.requireNonNullElse(operator.image(), "flink:" + version)),
                 "v" + version.replaceFirst("^(\\d+)\\.(\\d+).*$", "$1_$2"),
                 options.entrySet().stream()
-                        .map(option -> "    " + option.getKey() + ": " + text(option.getValue()))
+                        .map(option -> "    " + option.getKey() + ": " + Json.text(option.getValue()))
                         .collect(Collectors.joining("\n")),
-                text(plugins(version, Objects.requireNonNull(options.get(CHECKPOINTS)), jarUri)),
-                text(jarUri),
+                Json.text(plugins(version, Objects.requireNonNull(options.get(CHECKPOINTS)), jarUri)),
+                Json.text(jarUri),
                 Objects.requireNonNullElse(job.parallelism(), 1));
     }
 
@@ -163,14 +159,5 @@ public final class KubernetesFiles {
                 name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-").replaceAll("^[-0-9]+|-+$", "");
         String named = plain.isEmpty() ? "pipeline" : plain;
         return named.substring(0, Math.min(longest, named.length())).replaceAll("-+$", "");
-    }
-
-    /** A text of JSON is one of YAML. */
-    private static String text(String value) {
-        try {
-            return JSON.writeValueAsString(value);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("A text is JSON", e);
-        }
     }
 }

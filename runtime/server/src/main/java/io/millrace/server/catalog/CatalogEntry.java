@@ -5,7 +5,6 @@ import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,11 +21,7 @@ record CatalogEntry(int format, long revision, @Nullable CatalogImage snapshot, 
     }
 
     private byte[] encode() {
-        try {
-            return Json.mapper().writeValueAsBytes(this);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Json.bytes(this);
     }
 
     /** Skips entries that arrived late, after their writer had given up on them. */

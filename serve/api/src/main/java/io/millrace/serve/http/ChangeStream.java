@@ -1,6 +1,7 @@
 package io.millrace.serve.http;
 
 import io.millrace.access.Claims;
+import io.millrace.base.Json;
 import io.millrace.base.RowPolicy;
 import io.millrace.base.privileges.Privilege;
 import io.millrace.data.MillraceException;
@@ -238,7 +239,7 @@ final class ChangeStream implements TableChange.Listener, AsyncResponse.Body {
     private void sendChanges(int count) throws IOException {
         if (!warnings.equals(reported)) {
             reported = warnings;
-            events().event("warnings", JsonResponses.bytes(Map.of("warnings", reported)));
+            events().event("warnings", Json.bytes(Map.of("warnings", reported)));
         }
         for (int left = count; buffer.size() < CHUNK_BYTES; ) {
             boolean isDue = left > 0 && isNextDue(); // first, because its commit may also change who is a member
@@ -311,7 +312,7 @@ final class ChangeStream implements TableChange.Listener, AsyncResponse.Body {
                 .ascii(",\"sequence\":")
                 .number(sequence);
         if (!warnings.isEmpty()) {
-            json.ascii(",\"warnings\":").raw(JsonResponses.bytes(warnings));
+            json.ascii(",\"warnings\":").raw(Json.bytes(warnings));
         }
         return json.ascii("}").toByteArray();
     }

@@ -1,6 +1,7 @@
 package io.millrace.serve.http;
 
 import io.javalin.http.Context;
+import io.millrace.base.Json;
 import io.millrace.serve.table.JsonBytes;
 import io.millrace.serve.table.StoredRow;
 import java.io.IOException;
@@ -43,7 +44,7 @@ final class FeatureRoutes {
         json.ascii("]");
 
         if (!warnings.isEmpty()) {
-            json.ascii(",\"warnings\":").raw(JsonResponses.bytes(warnings));
+            json.ascii(",\"warnings\":").raw(Json.bytes(warnings));
         }
         JsonResponses.answer(context, json.ascii("}").toByteArray());
     }

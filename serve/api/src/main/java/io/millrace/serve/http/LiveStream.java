@@ -162,7 +162,7 @@ final class LiveStream {
                         view.summary().name(), sampler.history(view.summary().name()));
             }
             histories.keySet().removeIf(rights.hiddenFrom(user)::hidesPipeline);
-            events.event("history", JsonResponses.bytes(histories));
+            events.event("history", Json.bytes(histories));
         }
         Object status = rights.withholdProblems(
                 user,
@@ -183,10 +183,10 @@ final class LiveStream {
         JsonNode tree = sent.takesPatches ? Json.mapper().valueToTree(status) : null;
         sent.status = tree;
         if (previous == null || tree == null) {
-            events.event("status", JsonResponses.bytes(status));
+            events.event("status", Json.bytes(status));
         } else {
             JsonNode patch = JsonPatches.between(previous, tree);
-            events.event("patch", JsonResponses.bytes(patch == null ? Map.of() : patch));
+            events.event("patch", Json.bytes(patch == null ? Map.of() : patch));
         }
     }
 
@@ -229,8 +229,7 @@ final class LiveStream {
             sent.deadLetters = news.upTo();
             events.event(
                     "dead-letters",
-                    JsonResponses.bytes(
-                            new DeadLetterNews(news.upTo(), PipelineRoutes.readable(user, news.entries()))));
+                    Json.bytes(new DeadLetterNews(news.upTo(), PipelineRoutes.readable(user, news.entries()))));
         }
     }
 }

@@ -139,7 +139,7 @@ final class SqlRoutes {
                 context,
                 answer.columns().stream().map(SqlQueries.Column::name).toList(),
                 // The rows hold their JSON as raw text.
-                answer.rows().stream().map(row -> values(JsonResponses.bytes(row))),
+                answer.rows().stream().map(row -> values(Json.bytes(row))),
                 answer.warnings());
     }
 

@@ -3,6 +3,7 @@ package io.millrace.serve.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.javalin.http.Context;
 import io.millrace.base.CpuShares;
+import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
@@ -360,11 +361,11 @@ final class TableRoutes {
         json.ascii(",\"rows\":").rows(result.rows(), tables.types().forHttp(table.descriptor()));
         if (table.descriptor().hasHiddenKey()) {
             json.ascii(",\"keys\":")
-                    .raw(JsonResponses.bytes(
+                    .raw(Json.bytes(
                             result.rows().stream().map(StoredRow::opaqueKey).toList()));
         }
         if (!warnings.isEmpty()) {
-            json.ascii(",\"warnings\":").raw(JsonResponses.bytes(warnings));
+            json.ascii(",\"warnings\":").raw(Json.bytes(warnings));
         }
         String next = result.next();
         if (next != null) {

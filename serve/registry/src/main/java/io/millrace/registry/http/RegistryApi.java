@@ -4,12 +4,12 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpResponseException;
 import io.millrace.access.Rights;
+import io.millrace.base.Json;
 import io.millrace.registry.Registry;
 import io.millrace.registry.RegistryException;
 import io.millrace.registry.store.RegistryUnavailableException;
 import io.millrace.serve.http.ApiException;
 import io.millrace.serve.http.HttpListener;
-import io.millrace.serve.http.JsonResponses;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,8 +85,7 @@ final class RegistryApi implements AutoCloseable {
         String accepted = String.valueOf(context.header("Accept"));
         boolean isPlain = accepted.contains(PLAIN_TYPE) && !accepted.contains("schemaregistry");
         context.contentType(isPlain ? PLAIN_TYPE : TYPE);
-        context.result(
-                answer instanceof String text ? text.getBytes(StandardCharsets.UTF_8) : JsonResponses.bytes(answer));
+        context.result(answer instanceof String text ? text.getBytes(StandardCharsets.UTF_8) : Json.bytes(answer));
     }
 
     @Override

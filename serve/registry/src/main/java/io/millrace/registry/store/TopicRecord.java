@@ -1,6 +1,5 @@
 package io.millrace.registry.store;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.base.Json;
@@ -34,14 +33,6 @@ public record TopicRecord(ObjectNode key, @Nullable ObjectNode value) {
         JsonNode content = value == null ? null : Json.mapper().readTree(value);
         return new TopicRecord(
                 Json.mapper().readValue(key, ObjectNode.class), content instanceof ObjectNode object ? object : null);
-    }
-
-    static byte[] bytes(ObjectNode json) {
-        try {
-            return Json.mapper().writeValueAsBytes(json);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree can be written", e);
-        }
     }
 
     private static ObjectNode key(String type, @Nullable String subject) {
@@ -135,7 +126,7 @@ public record TopicRecord(ObjectNode key, @Nullable ObjectNode value) {
 
     /** In bytes. */
     public int size() {
-        return bytes(key).length + (value == null ? 0 : bytes(value).length);
+        return Json.bytes(key).length + (value == null ? 0 : Json.bytes(value).length);
     }
 
     /** The subject that the key names; that of all if it names none. */

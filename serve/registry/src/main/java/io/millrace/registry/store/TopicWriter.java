@@ -1,5 +1,6 @@
 package io.millrace.registry.store;
 
+import io.millrace.base.Json;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ProducerProfile;
 import io.millrace.kafka.TransactionalWriter;
@@ -56,8 +57,8 @@ final class TopicWriter implements AutoCloseable {
                     .map(record -> new ProducerRecord<>(
                             SchemasTopic.NAME,
                             0,
-                            TopicRecord.bytes(record.key()),
-                            record.value() == null ? null : TopicRecord.bytes(record.value()))));
+                            Json.bytes(record.key()),
+                            record.value() == null ? null : Json.bytes(record.value()))));
             writer.commit();
             return written.values().stream()
                     .mapToLong(TransactionalWriter.Offsets::end)
