@@ -54,7 +54,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Flink's dialect, through Flink's parser and validator. */
 public final class CalciteFrontEnd implements FlinkFrontEnd {
-    private static final ObjectIdentifier TRIAL = TableAsQuery.TRIAL;
+    private static final ObjectIdentifier TRIAL =
+            ObjectIdentifier.of("default_catalog", "default_database", "table_as_query");
 
     private final PlanningEnvironment environment;
     private final FlinkEnvironment flink;

@@ -7,6 +7,7 @@ import io.millrace.planner.result.PlannedQuery;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.result.SqlResult;
+import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
@@ -127,7 +128,7 @@ class SqlSessionTest {
 
     @Test
     void knowsWhatScriptsDefineUntilItIsDefinedAnew() {
-        session.know(List.of(
+        session.know(definitionsOf(
                 Script.of("a.sql", "CREATE VIEW ripe AS SELECT id FROM trees; INSERT INTO nowhere SELECT 1;"),
                 Script.of("b.sql", "CREATE TABLE trees (id BIGINT) WITH ('connector' = 'datagen');"),
                 Script.of("c.sql", "CREATE TABLE trees (id BIGINT) WITH ('connector' = 'datagen');"),
@@ -148,7 +149,7 @@ class SqlSessionTest {
     @Test
     void aViewMeansTheTableOfItsOwnFileWhereTheNameIsAmbiguous() {
         String file = "CREATE TABLE t (%1$s INT) WITH ('connector' = 'datagen'); CREATE VIEW v%1$s AS SELECT * FROM t";
-        session.know(List.of(Script.of("a.sql", file.formatted("a")), Script.of("b.sql", file.formatted("b"))));
+        session.know(definitionsOf(Script.of("a.sql", file.formatted("a")), Script.of("b.sql", file.formatted("b"))));
 
         for (String column : List.of("a", "b", "a")) {
             assertThat(session.planQuery(statement("SELECT * FROM v" + column), true)
@@ -192,5 +193,11 @@ class SqlSessionTest {
         assertThat(execute("EXPLAIN CREATE TABLE due AS SELECT id FROM fruits WHERE id < UNIX_TIMESTAMP()"))
                 .asString()
                 .contains("TemporalFilter");
+    }
+
+    private static Definitions definitionsOf(Script... scripts) {
+        Definitions all = new Definitions();
+        List.of(scripts).forEach(script -> all.add(script, true));
+        return all;
     }
 }

@@ -105,7 +105,7 @@ public final class Planner {
     }
 
     /** How the files look that a script names: with other columns, the script means something else. */
-    private static List<String> declarations(List<SqlStatement> statements, FileTables files) {
+    static List<String> declarations(List<SqlStatement> statements, FileTables files) {
         List<String> declarations = new ArrayList<>();
         for (SqlStatement statement : statements) {
             ColumnlessTable.of(statement).flatMap(table -> table.columns(files)).ifPresent(declarations::add);

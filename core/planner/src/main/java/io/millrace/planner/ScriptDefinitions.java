@@ -4,7 +4,6 @@ import io.millrace.data.MillraceException;
 import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.Definitions.Definition;
-import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
@@ -12,7 +11,6 @@ import io.millrace.planner.text.StatementNames.Mention;
 import io.millrace.planner.text.StatementNames.Name;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -34,10 +32,6 @@ final class ScriptDefinitions {
 
     /** The definitions that are being created; Flink reports a cycle among them as a missing name. */
     private final Set<Definition> pending = new HashSet<>();
-
-    void add(List<Script> scripts) {
-        scripts.forEach(script -> definitions.add(script, true));
-    }
 
     void set(Definitions project, @Nullable Function<Definition, SqlStatement> ofResults) {
         definitions = project;

@@ -23,7 +23,6 @@ import io.millrace.planner.result.SqlResult;
 import io.millrace.planner.tables.FileTables;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.FileName;
-import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlLexer;
@@ -188,17 +187,12 @@ public final class SqlSession {
         environment.observeStages(observer);
     }
 
-    /** What these scripts define is there when a statement names it, unless the session defines it itself. */
-    public void know(List<Script> scripts) {
-        definitions.add(scripts);
-    }
-
     /** The schemas and servers of a project, and the variables that name its broker. */
     public void know(ProjectNames project, Map<String, String> variables) {
         schemas.know(project, variables);
     }
 
-    /** The same for all definitions of a project, in place of those known so far. */
+    /** What a project defines is there when a statement names it, unless the session defines it itself. */
     public void know(Definitions project) {
         definitions.set(project, null);
     }

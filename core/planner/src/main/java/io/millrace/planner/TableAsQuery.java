@@ -10,7 +10,6 @@ import io.millrace.plan.changelog.UniqueKeys;
 import io.millrace.plan.expression.Literal;
 import io.millrace.planner.analysis.PlanAnalysis;
 import io.millrace.planner.analysis.RowIdentity;
-import io.millrace.planner.collect.CollectTableFactory;
 import io.millrace.planner.logical.BoundOperation;
 import io.millrace.planner.logical.FlinkEnvironment;
 import io.millrace.planner.postgres.lexer.Token;
@@ -60,9 +59,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TableAsQuery {
     private static final String CONNECTOR = "connector";
-
-    public static final ObjectIdentifier TRIAL =
-            ObjectIdentifier.of("default_catalog", "default_database", "table_as_query");
 
     private final FlinkEnvironment flink;
     private final ServedCatalog served;
@@ -300,20 +296,6 @@ public final class TableAsQuery {
 
     /** The plan of a query into a sink that takes all changes. */
     private Plan trialPlan(Table query) {
-        flink.getCatalogManager()
-                .createTable(
-                        CollectTableFactory.table(query.getResolvedSchema(), TRIAL.getObjectName())
-                                .toCatalogTable(),
-                        TRIAL,
-                        false);
-        try {
-            return NativePlanner.plan(
-                    flink,
-                    List.of(flink.insert(TRIAL, query.getQueryOperation(), null)),
-                    table -> true,
-                    (name, stage) -> {});
-        } finally {
-            flink.getCatalogManager().dropTable(TRIAL, true);
-        }
+        return NativePlanner.planQuery(flink, query.getQueryOperation(), true, (name, stage) -> {});
     }
 }

@@ -59,14 +59,6 @@ public final class FrozenClocks {
 
     private FrozenClocks() {}
 
-    /** How many expressions of a plan read the clock only when a row arrives. */
-    public static long count(Plan plan) {
-        return plan.nodes().stream()
-                .flatMap(node -> Stream.concat(conditions(node), values(node).stream()))
-                .filter(ClockConditions::readsClock)
-                .count();
-    }
-
     /** @throws SqlError if a node of a maintained table has such an expression */
     static void refuse(Plan plan, PlanNode node, String table, QueryText text) {
         List<Expression> conditions = conditions(node)

@@ -8,7 +8,6 @@ import org.apache.flink.table.api.TableDescriptor;
 import org.apache.flink.table.catalog.ResolvedSchema;
 import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.connector.sink.DynamicTableSink;
-import org.apache.flink.table.connector.sink.SinkV2Provider;
 import org.apache.flink.table.factories.DynamicTableFactory;
 import org.apache.flink.table.factories.DynamicTableSinkFactory;
 import org.apache.flink.table.factories.FactoryUtil;
@@ -49,13 +48,12 @@ public final class CollectTableFactory implements DynamicTableSinkFactory {
 
     @Override
     public DynamicTableSink createDynamicTableSink(DynamicTableFactory.Context context) {
-        FactoryUtil.TableFactoryHelper helper = FactoryUtil.createTableFactoryHelper(this, context);
-        helper.validate();
-        return new CollectTableSink(helper.getOptions().get(COLLECTION));
+        FactoryUtil.createTableFactoryHelper(this, context).validate();
+        return new CollectTableSink();
     }
 
     /** The planner's view of the sink. */
-    private record CollectTableSink(String collection) implements DynamicTableSink {
+    private record CollectTableSink() implements DynamicTableSink {
         @Override
         public ChangelogMode getChangelogMode(ChangelogMode requestedMode) {
             return ChangelogMode.all();
@@ -63,7 +61,7 @@ public final class CollectTableFactory implements DynamicTableSinkFactory {
 
         @Override
         public SinkRuntimeProvider getSinkRuntimeProvider(DynamicTableSink.Context context) {
-            return SinkV2Provider.of(new CollectSink(collection));
+            throw new UnsupportedOperationException("Only the engine collects the rows of a query");
         }
 
         @Override

@@ -6,8 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.flink.table.data.RowData;
 
 /**
- * Who waits for the rows of which query, in this process. A query's plan carries the id only: a plan is text, and a
- * sink on Flink is serialised on its way to its task.
+ * Who waits for the rows of which query, in this process. A query's plan carries only the id, since a plan is text.
  */
 public final class CollectedRows {
     private static final Map<String, RowConsumer> OPEN = new ConcurrentHashMap<>();

@@ -20,6 +20,7 @@ import org.apache.flink.table.catalog.CatalogStoreHolder;
 import org.apache.flink.table.catalog.FunctionCatalog;
 import org.apache.flink.table.catalog.GenericInMemoryCatalog;
 import org.apache.flink.table.catalog.ObjectIdentifier;
+import org.apache.flink.table.delegation.Executor;
 import org.apache.flink.table.delegation.ExecutorFactory;
 import org.apache.flink.table.delegation.Parser;
 import org.apache.flink.table.delegation.Planner;
@@ -53,7 +54,8 @@ public final class FlinkEnvironment extends TableEnvironmentImpl {
             TableConfig config,
             FunctionCatalog functions,
             LazyPlanner planner) {
-        super(catalogs, modules, resources, config, planner, functions, planner, true);
+        // It has no executor, since Flink runs nothing.
+        super(catalogs, modules, resources, config, null, functions, planner, true);
         this.modules = modules;
     }
 
@@ -84,30 +86,21 @@ public final class FlinkEnvironment extends TableEnvironmentImpl {
         ResourceManager resources = new ResourceManager(settings, loader);
         ModuleManager modules = new ModuleManager();
         FunctionCatalog functions = new FunctionCatalog(config, resources, catalogs, modules);
-        return new FlinkEnvironment(
-                catalogs,
-                modules,
-                resources,
-                config,
-                functions,
-                new LazyPlanner(
-                        () -> FactoryUtil.discoverFactory(
-                                        FlinkEnvironment.class.getClassLoader(),
-                                        ExecutorFactory.class,
-                                        ExecutorFactory.DEFAULT_IDENTIFIER)
-                                .create(settings),
-                        executor -> {
-                            config.setRootConfiguration(executor.getConfiguration());
-                            Planner loaded = PlannerFactoryUtil.createPlanner(
-                                    executor, config, loader, modules, catalogs, functions);
-                            // Flink's planner violates Calcite's assertions for valid queries, and users' tests run
-                            // with -ea.
-                            loaded.getClass().getClassLoader().setPackageAssertionStatus("org.apache.calcite", false);
-                            RewriteLoader.load(loaded.getClass().getClassLoader())
-                                    .prepareValidator(loaded);
-                            afterLoading.run();
-                            return loaded;
-                        }));
+        return new FlinkEnvironment(catalogs, modules, resources, config, functions, new LazyPlanner(() -> {
+            Executor executor = FactoryUtil.discoverFactory(
+                            FlinkEnvironment.class.getClassLoader(),
+                            ExecutorFactory.class,
+                            ExecutorFactory.DEFAULT_IDENTIFIER)
+                    .create(settings);
+            config.setRootConfiguration(executor.getConfiguration());
+            Planner loaded = PlannerFactoryUtil.createPlanner(executor, config, loader, modules, catalogs, functions);
+            // Flink's planner violates Calcite's assertions for valid queries, and users' tests run
+            // with -ea.
+            loaded.getClass().getClassLoader().setPackageAssertionStatus("org.apache.calcite", false);
+            RewriteLoader.load(loaded.getClass().getClassLoader()).prepareValidator(loaded);
+            afterLoading.run();
+            return loaded;
+        }));
     }
 
     /** Whether Flink's planner is on the class path, in its loader or by itself. */

@@ -2,19 +2,12 @@ package io.millrace.planner.logical;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import org.apache.flink.api.common.JobExecutionResult;
-import org.apache.flink.api.dag.Pipeline;
 import org.apache.flink.api.dag.Transformation;
-import org.apache.flink.configuration.ReadableConfig;
-import org.apache.flink.core.execution.JobClient;
-import org.apache.flink.core.execution.JobStatusHook;
 import org.apache.flink.table.api.ExplainDetail;
 import org.apache.flink.table.api.ExplainFormat;
 import org.apache.flink.table.api.PlanReference;
 import org.apache.flink.table.catalog.UnresolvedIdentifier;
-import org.apache.flink.table.delegation.Executor;
 import org.apache.flink.table.delegation.InternalPlan;
 import org.apache.flink.table.delegation.Parser;
 import org.apache.flink.table.delegation.Planner;
@@ -25,28 +18,18 @@ import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
 
-/** Stands in for the three objects that come from the jar of Flink's planner, and loads them at their first use. */
-final class LazyPlanner implements Planner, Parser, Executor {
-    private final Supplier<Executor> newExecutor;
-    private final Function<Executor, Planner> newPlanner;
-    private @Nullable Executor executor;
+/** Stands in for Flink's planner and its parser, and loads them at their first use. */
+final class LazyPlanner implements Planner, Parser {
+    private final Supplier<Planner> load;
     private @Nullable Planner planner;
 
-    LazyPlanner(Supplier<Executor> newExecutor, Function<Executor, Planner> newPlanner) {
-        this.newExecutor = newExecutor;
-        this.newPlanner = newPlanner;
-    }
-
-    private Executor executor() {
-        if (executor == null) {
-            executor = newExecutor.get();
-        }
-        return executor;
+    LazyPlanner(Supplier<Planner> load) {
+        this.load = load;
     }
 
     Planner planner() {
         if (planner == null) {
-            planner = newPlanner.apply(executor());
+            planner = load.get();
         }
         return planner;
     }
@@ -108,36 +91,5 @@ final class LazyPlanner implements Planner, Parser, Executor {
     @Override
     public String explainPlan(InternalPlan plan, ExplainDetail... details) {
         return planner().explainPlan(plan, details);
-    }
-
-    @Override
-    public ReadableConfig getConfiguration() {
-        return executor().getConfiguration();
-    }
-
-    @Override
-    public Pipeline createPipeline(List<Transformation<?>> steps, ReadableConfig settings, @Nullable String name) {
-        return executor().createPipeline(steps, settings, name);
-    }
-
-    @Override
-    public Pipeline createPipeline(
-            List<Transformation<?>> steps, ReadableConfig settings, @Nullable String name, List<JobStatusHook> hooks) {
-        return executor().createPipeline(steps, settings, name, hooks);
-    }
-
-    @Override
-    public JobExecutionResult execute(Pipeline pipeline) throws Exception {
-        return executor().execute(pipeline);
-    }
-
-    @Override
-    public JobClient executeAsync(Pipeline pipeline) throws Exception {
-        return executor().executeAsync(pipeline);
-    }
-
-    @Override
-    public boolean isCheckpointingEnabled() {
-        return executor().isCheckpointingEnabled();
     }
 }

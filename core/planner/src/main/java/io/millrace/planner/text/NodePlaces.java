@@ -89,11 +89,6 @@ public final class NodePlaces {
         return queries.get(0).position();
     }
 
-    /** The place of a node's clause; that of the first query if it has none of its own. */
-    public static SqlPosition find(PlanNode node, List<SqlStatement> queries, List<SqlStatement> definitions) {
-        return find(node, "", queries, definitions);
-    }
-
     /** The statements of a file as it is written, without the values of variables; none if it cannot be read so. */
     public static List<SqlStatement> statementsOf(SqlFile file, SqlDialect dialect) {
         try {

@@ -54,14 +54,10 @@ public record Script(List<SqlFile> files, Map<String, String> variables, List<Sq
     }
 
     /**
-     * Whether a text that is being typed can run: it ends with a semicolon that is in no literal, comment or open
-     * statement set.
+     * Whether a text that is being typed can run: it ends with a semicolon that is in no literal, comment or open statement set.
+     *
+     * @param dialect that in which it begins
      */
-    public static boolean isComplete(String text) {
-        return isComplete(text, SqlDialect.FLINK);
-    }
-
-    /** The same for a text that begins in a dialect. */
     public static boolean isComplete(String text, SqlDialect dialect) {
         try {
             StatementSplitter splitter = new StatementSplitter(new SqlFile("statement", text), dialect);

@@ -48,6 +48,11 @@ public final class SqlError extends MillraceException {
         return position;
     }
 
+    /** The message without the position. */
+    public String reason() {
+        return String.valueOf(getMessage()).substring((position + ": ").length());
+    }
+
     /**
      * Message, source line with a caret under the place, and hint, over several lines without a line break at the end.
      */

@@ -66,14 +66,26 @@ public final class StatementNames {
         String nextCommonTable;
     }
 
-    private final SqlStatement statement;
     private final List<Token> tokens;
+    private final SqlDialect dialect;
+
+    /** Whether LIKE is followed by a table. */
+    private final boolean createsTable;
+
     private final Deque<Scope> scopes = new ArrayDeque<>(List.of(new Scope()));
     private final List<Written> uses = new ArrayList<>();
+    private final List<Integer> fileNames = new ArrayList<>();
 
-    private StatementNames(SqlStatement statement, List<Token> tokens) {
-        this.statement = statement;
+    private StatementNames(List<Token> tokens, SqlDialect dialect, boolean createsTable) {
         this.tokens = tokens;
+        this.dialect = dialect;
+        this.createsTable = createsTable;
+        scan();
+    }
+
+    /** The indexes of the strings that stand where a table is read. */
+    static List<Integer> fileNames(List<Token> tokens) {
+        return new StatementNames(tokens, SqlDialect.FLINK, false).fileNames;
     }
 
     /** The table, view, function or model that a CREATE, ALTER or DROP statement is about. */
@@ -137,10 +149,10 @@ public final class StatementNames {
 
     /** Those in some tokens of its dialect. */
     static List<Written> writtenUses(SqlStatement statement, List<Token> tokens) {
-        return new StatementNames(statement, tokens).scan();
+        return new StatementNames(tokens, statement.dialect(), statement.kind() == StatementKind.CREATE_TABLE).uses;
     }
 
-    private List<Written> scan() {
+    private void scan() {
         boolean expectsRelation = false;
         for (int at = 0; at < tokens.size(); at++) {
             Token token = tokens.get(at);
@@ -158,10 +170,19 @@ public final class StatementNames {
                 at = isRelation ? relationOrCall(at) : word(at);
                 expectsRelation = !isRelation && precedesRelation(at);
             } else {
+                if (token.isString() && ((expectsRelation && scope().inFrom) || isAskedFor(at))) {
+                    fileNames.add(at);
+                }
                 expectsRelation = token.is(",") && scope().inFrom;
             }
         }
-        return uses;
+    }
+
+    /** {@code DESCRIBE 'file'}, {@code SHOW CREATE TABLE 'file'} and the argument of a window function, {@code TABLE 'file'}. */
+    private boolean isAskedFor(int at) {
+        return at == 1
+                ? tokens.get(0).isAny("DESCRIBE", "DESC")
+                : is(at - 1, "TABLE") && (is(0, "SHOW") || is(at - 2, "("));
     }
 
     private Scope scope() {
@@ -238,7 +259,7 @@ public final class StatementNames {
                 return is(at - 1, "INSERT");
             }
             case "LIKE" -> {
-                return statement.kind() == StatementKind.CREATE_TABLE && scopes.size() == 1;
+                return createsTable && scopes.size() == 1;
             }
             default -> {
                 return false;
@@ -249,7 +270,7 @@ public final class StatementNames {
     private int relationOrCall(int at) {
         boolean hasColumnList = is(at - 1, "INTO") || is(at - 1, "OVERWRITE") || is(at - 1, "LIKE");
         if (is(endOfPath(at) + 1, "(") && !hasColumnList) {
-            if (statement.dialect() == SqlDialect.POSTGRES && takesRelation(at)) {
+            if (dialect == SqlDialect.POSTGRES && takesRelation(at)) {
                 var unused = relationOrCall(at + 2);
             }
             return add(Kind.FUNCTION, at);

@@ -31,13 +31,7 @@ public record Diagnostic(SqlPosition position, boolean isError, String message, 
     }
 
     public static Diagnostic error(SqlError error) {
-        String message = String.valueOf(error.getMessage());
-        String prefix = error.position() + ": ";
-        return new Diagnostic(
-                error.position(),
-                true,
-                message.startsWith(prefix) ? message.substring(prefix.length()) : message,
-                Objects.requireNonNullElse(error.hint(), ""));
+        return new Diagnostic(error.position(), true, error.reason(), Objects.requireNonNullElse(error.hint(), ""));
     }
 
     /** @param message starts with {@code file: } or {@code file:line:column: } */

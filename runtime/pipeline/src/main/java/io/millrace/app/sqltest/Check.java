@@ -1,6 +1,7 @@
 package io.millrace.app.sqltest;
 
 import io.millrace.app.sqltest.syntax.Step;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.serve.table.PolicyReader;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -85,9 +86,7 @@ sealed interface Check {
         @Override
         public @Nullable List<String> expected() {
             List<String> reasons = step.reasons();
-            return reasons == null
-                    ? null
-                    : reasons.stream().map(LiteralText::quote).toList();
+            return reasons == null ? null : reasons.stream().map(Token::literal).toList();
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.millrace.app.sqltest;
 
 import io.millrace.data.InfiniteTime;
 import io.millrace.plan.postgres.TextType;
+import io.millrace.planner.postgres.lexer.Token;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.LocalDate;
@@ -49,7 +50,7 @@ record LiteralText(ZoneId zone, boolean rounds) {
                 ? InfiniteTime.ofMillis(time.getMillisecond())
                 : type.is(LogicalTypeRoot.DATE) ? InfiniteTime.ofDays((Integer) value) : null;
         if (infinite != null) {
-            return quote(infinite.text());
+            return Token.literal(infinite.text());
         }
         return switch (type.getTypeRoot()) {
             case BOOLEAN -> (Boolean) value ? "TRUE" : "FALSE";
@@ -58,11 +59,12 @@ record LiteralText(ZoneId zone, boolean rounds) {
             case DOUBLE -> floating((Number) value, DOUBLE_DIGITS);
             case DECIMAL -> ((DecimalData) value).toBigDecimal().toPlainString();
             case BINARY, VARBINARY -> "X'" + HexFormat.of().withUpperCase().formatHex((byte[]) value) + "'";
-            case DATE -> quote(LocalDate.ofEpochDay((Integer) value).toString());
-            case TIME_WITHOUT_TIME_ZONE -> quote(time(LocalTime.MIDNIGHT.plusNanos((Integer) value * NANOS_PER_MILLI)));
-            case TIMESTAMP_WITHOUT_TIME_ZONE -> quote(timestamp(((TimestampData) value).toLocalDateTime()));
+            case DATE -> Token.literal(LocalDate.ofEpochDay((Integer) value).toString());
+            case TIME_WITHOUT_TIME_ZONE ->
+                Token.literal(time(LocalTime.MIDNIGHT.plusNanos((Integer) value * NANOS_PER_MILLI)));
+            case TIMESTAMP_WITHOUT_TIME_ZONE -> Token.literal(timestamp(((TimestampData) value).toLocalDateTime()));
             case TIMESTAMP_WITH_LOCAL_TIME_ZONE ->
-                quote(zoned(((TimestampData) value).toInstant().atZone(zone)));
+                Token.literal(zoned(((TimestampData) value).toInstant().atZone(zone)));
             case ARRAY ->
                 "ARRAY["
                         + String.join(
@@ -70,17 +72,13 @@ record LiteralText(ZoneId zone, boolean rounds) {
                                 elements((ArrayData) value, type.getChildren().get(0))) + "]";
             case MAP, MULTISET -> map((MapData) value, type);
             case ROW, STRUCTURED_TYPE -> row((RowData) value, type);
-            case VARIANT -> quote(((Variant) value).toJson());
+            case VARIANT -> Token.literal(((Variant) value).toJson());
             case VARCHAR ->
-                quote(TextType.of(type)
+                Token.literal(TextType.of(type)
                         .map(own -> own.canonicalIfValid(value.toString()))
                         .orElse(value.toString()));
-            default -> quote(value.toString());
+            default -> Token.literal(value.toString());
         };
-    }
-
-    static String quote(String text) {
-        return "'" + text.replace("'", "''") + "'";
     }
 
     /** A multiset maps its elements to their counts. */
@@ -92,7 +90,7 @@ record LiteralText(ZoneId zone, boolean rounds) {
 
     private String floating(Number value, MathContext digits) {
         if (!Double.isFinite(value.doubleValue())) {
-            return quote(value.toString());
+            return Token.literal(value.toString());
         }
         BigDecimal exact = new BigDecimal(value.toString());
         BigDecimal shown = (rounds ? exact.round(digits) : exact).stripTrailingZeros();

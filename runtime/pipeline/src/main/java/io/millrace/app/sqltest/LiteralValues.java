@@ -7,6 +7,7 @@ import io.millrace.plan.postgres.ConversionKernels;
 import io.millrace.plan.postgres.KernelValues;
 import io.millrace.plan.postgres.TextType;
 import io.millrace.plan.type.Type;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import java.io.IOException;
@@ -247,7 +248,7 @@ final class LiteralValues {
 
     private static SqlError invalid(Literal literal, LogicalType type) {
         String value = switch (literal.kind()) {
-            case STRING -> LiteralText.quote(literal.text());
+            case STRING -> Token.literal(literal.text());
             case NUMBER, BOOLEAN -> literal.text();
             default -> "This value";
         };

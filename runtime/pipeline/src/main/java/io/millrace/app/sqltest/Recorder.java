@@ -1,6 +1,7 @@
 package io.millrace.app.sqltest;
 
 import io.millrace.app.sqltest.syntax.Step;
+import io.millrace.planner.text.SqlDialect;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -32,7 +33,7 @@ public final class Recorder {
         if (check instanceof Check.Rows rows && !seen.isEmpty()) {
             if (rows.step().columns().isEmpty()) {
                 text.append(rows.table().names(rows.columns()).stream()
-                        .map(Recorder::identifier)
+                        .map(name -> identifier(name, step.place().statement().dialect()))
                         .collect(Collectors.joining(", ", " (", ")")));
             }
             text.append(" VALUES");
@@ -57,9 +58,9 @@ public final class Recorder {
                 .collect(Collectors.joining(","));
     }
 
-    private static String identifier(String name) {
-        return name.matches("[A-Za-z_]\\w*")
+    private static String identifier(String name, SqlDialect dialect) {
+        return name.matches(dialect == SqlDialect.FLINK ? "[A-Za-z_]\\w*" : "[a-z_][a-z0-9_]*")
                 ? name
-                : "`" + name.replace("`", "``").replace("${", "$${") + "`";
+                : dialect.quoted(name).replace("${", "$${");
     }
 }

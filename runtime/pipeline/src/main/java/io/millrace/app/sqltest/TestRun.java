@@ -6,6 +6,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.plan.OnError;
+import io.millrace.planner.postgres.lexer.Token;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -245,7 +246,7 @@ final class TestRun {
     /** The reasons of dead letters as sorted lines. */
     static List<String> reasons(List<Letter> letters) {
         return letters.stream()
-                .map(each -> LiteralText.quote(each.letter().reason()))
+                .map(each -> Token.literal(each.letter().reason()))
                 .sorted()
                 .toList();
     }

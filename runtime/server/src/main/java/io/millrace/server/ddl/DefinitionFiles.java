@@ -181,11 +181,7 @@ final class DefinitionFiles {
 
     private static SqlFailure located(SqlError error, String text, int shift) {
         int offset = Math.max(0, Math.min(text.length(), error.position().offset() + shift));
-        return new SqlFailure(
-                SqlState.MALFORMED_QUERY,
-                String.valueOf(error.getMessage()).replace(error.position() + ": ", ""),
-                error.hint(),
-                text.codePointCount(0, offset));
+        return new SqlFailure(SqlState.MALFORMED_QUERY, error.reason(), error.hint(), text.codePointCount(0, offset));
     }
 
     private static ProjectEdits.Defined skipped(ClientDdl ddl, SqlState state, String reason) {
