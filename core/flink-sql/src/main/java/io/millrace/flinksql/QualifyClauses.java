@@ -1,6 +1,7 @@
 package io.millrace.flinksql;
 
 import io.millrace.flinksql.QueryBlocks.Block;
+import io.millrace.flinksql.QueryBlocks.Item;
 import io.millrace.flinksql.QueryBlocks.Range;
 import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlDialect;
@@ -39,8 +40,6 @@ final class QualifyClauses {
     private final List<Token> tokens;
     private final QueryBlocks blocks;
 
-    private record Item(Range expression, String name) {}
-
     private QualifyClauses(String text) {
         this.text = text;
         this.tokens = SqlLexer.tokens(text);
@@ -61,9 +60,9 @@ final class QualifyClauses {
     private boolean isMisread(Block block) {
         List<String> condition = words(condition(block));
         List<String> rest = new ArrayList<>(condition);
-        List<List<String>> computed = items(block).stream()
+        List<List<String>> computed = blocks.items(block).stream()
                 .map(Item::expression)
-                .filter(expression -> !isColumn(expression) && expression.to() - expression.from() > 1)
+                .filter(expression -> !blocks.isColumn(expression) && expression.to() - expression.from() > 1)
                 .map(this::words)
                 .sorted(Comparator.comparingInt(words -> -words.size()))
                 .toList();
@@ -85,7 +84,7 @@ final class QualifyClauses {
     private String asSubquery(Block block) {
         Map<String, Range> columns = new LinkedHashMap<>();
         List<String> selected = new ArrayList<>();
-        for (Item item : items(block)) {
+        for (Item item : blocks.items(block)) {
             selected.add(add(columns, item.name(), item.expression()) + " AS " + SqlDialect.FLINK.quoted(item.name()));
         }
         String where = add(columns, CONDITION, condition(block));
@@ -101,7 +100,7 @@ final class QualifyClauses {
         columns.forEach(
                 (name, expression) -> inner.add("(" + text(expression) + ") AS " + SqlDialect.FLINK.quoted(name)));
         int afterSelect = tokens.get(block.select()).end();
-        Token next = tokens.get(afterHints(block));
+        Token next = tokens.get(blocks.afterHints(block));
         String hints = text.substring(afterSelect, next.start()); // they name the tables, which move into the subquery
         return text.substring(0, afterSelect) + (next.is("DISTINCT") ? " DISTINCT " : " ")
                 + String.join(", ", selected)
@@ -139,33 +138,6 @@ final class QualifyClauses {
         return new Range(block.from("QUALIFY") + 1, block.end());
     }
 
-    private int afterHints(Block block) {
-        int token = block.select() + 1;
-        if (!word(token).equals("/*+")) {
-            return token;
-        }
-        while (!word(token).equals("*/")) {
-            token++;
-        }
-        return token + 1;
-    }
-
-    private int firstItem(Block block) {
-        int token = afterHints(block);
-        return tokens.get(token).is("DISTINCT") || tokens.get(token).is("ALL") ? token + 1 : token;
-    }
-
-    private List<Item> items(Block block) {
-        List<Item> items = new ArrayList<>();
-        for (Range item : blocks.split(firstItem(block), block.from("FROM"))) {
-            boolean hasAlias =
-                    item.to() - item.from() > 2 && tokens.get(item.to() - 2).is("AS");
-            String name = hasAlias || isColumn(item) ? tokens.get(item.to() - 1).value() : "EXPR$" + items.size();
-            items.add(new Item(hasAlias ? new Range(item.from(), item.to() - 2) : item, name));
-        }
-        return items;
-    }
-
     /** The expressions of the {@code ORDER BY} that follows a query, without their directions. */
     private List<Range> sortKeys(Block block) {
         if (block.end() == tokens.size() || !tokens.get(block.end()).is("ORDER")) {
@@ -186,11 +158,6 @@ final class QualifyClauses {
             keys.add(new Range(key.from(), to));
         }
         return keys;
-    }
-
-    private boolean isColumn(Range range) {
-        return tokens.subList(range.from(), range.to()).stream()
-                .allMatch(token -> token.kind() == Token.Kind.QUOTED_IDENTIFIER || token.is("."));
     }
 
     /** Without parentheses, which Flink writes or omits by precedence. */

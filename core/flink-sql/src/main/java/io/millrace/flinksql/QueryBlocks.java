@@ -50,6 +50,9 @@ final class QueryBlocks {
         }
     }
 
+    /** An item of a select list, with the name of its column. */
+    record Item(Range expression, String name) {}
+
     private final List<Token> tokens;
     /** By token, how many brackets are open around it. */
     private final int[] depths;
@@ -163,5 +166,32 @@ final class QueryBlocks {
             asking = asking.outer;
         }
         return isTable && asking != null && asking.isSame(block) && block.aliases.contains(alias);
+    }
+
+    /** The first token behind {@code SELECT} and its hints. */
+    int afterHints(Block block) {
+        int token = block.select() + 1;
+        return tokens.get(token).is("/*+") ? Brackets.find(tokens, token, "*/") + 1 : token;
+    }
+
+    int firstItem(Block block) {
+        int token = afterHints(block);
+        return tokens.get(token).is("DISTINCT") || tokens.get(token).is("ALL") ? token + 1 : token;
+    }
+
+    List<Item> items(Block block) {
+        List<Item> items = new ArrayList<>();
+        for (Range item : split(firstItem(block), block.from("FROM"))) {
+            boolean hasAlias =
+                    item.to() - item.from() > 2 && tokens.get(item.to() - 2).is("AS");
+            String name = hasAlias || isColumn(item) ? tokens.get(item.to() - 1).value() : "EXPR$" + items.size();
+            items.add(new Item(hasAlias ? new Range(item.from(), item.to() - 2) : item, name));
+        }
+        return items;
+    }
+
+    boolean isColumn(Range range) {
+        return tokens.subList(range.from(), range.to()).stream()
+                .allMatch(token -> token.kind() == Token.Kind.QUOTED_IDENTIFIER || token.is("."));
     }
 }

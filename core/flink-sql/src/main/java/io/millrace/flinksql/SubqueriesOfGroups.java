@@ -4,6 +4,7 @@ import io.millrace.flinksql.QueryBlocks.Block;
 import io.millrace.flinksql.QueryBlocks.Range;
 import io.millrace.planner.postgres.lexer.Brackets;
 import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlLexer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -12,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -248,20 +250,12 @@ final class SubqueriesOfGroups {
 
     /** From {@code SELECT} to before {@code FROM}, with other expressions under the same names. */
     private String selectList(Block block, BiFunction<Integer, Integer, String> expression) {
-        int first = block.select() + 1;
-        while (tokens.get(first).is("DISTINCT") || tokens.get(first).is("ALL")) {
-            first++;
-        }
-        List<String> items = new ArrayList<>();
-        for (Range item : blocks.split(first, block.from("FROM"))) {
-            int from = item.from();
-            int to = item.to();
-            boolean isNamed = to - from > 2 && tokens.get(to - 2).is("AS");
-            boolean isColumn = tokens.get(from).kind() == Token.Kind.QUOTED_IDENTIFIER && endOfPath(from) == to;
-            String name = isNamed || isColumn ? tokens.get(to - 1).text() : "`EXPR$" + items.size() + "`";
-            items.add(expression.apply(from, isNamed ? to - 2 : to) + " AS " + name);
-        }
-        return text(block.select(), first) + " " + String.join(", ", items);
+        return text(block.select(), blocks.firstItem(block)) + " "
+                + blocks.items(block).stream()
+                        .map(item -> expression.apply(
+                                        item.expression().from(),
+                                        item.expression().to()) + " AS " + SqlDialect.FLINK.quoted(item.name()))
+                        .collect(Collectors.joining(", "));
     }
 
     private interface Mapping {

@@ -36,11 +36,6 @@ public final class PrivilegesInForce {
         this.names = accepted.namesIn(files);
     }
 
-    /** As the files alone have them. */
-    public static Privileges of(ProjectPrivileges files) {
-        return new PrivilegesInForce(AcceptedPrivileges.NONE.declare(files, name -> ""), files).privileges();
-    }
-
     public Privileges privileges() {
         Map<String, RelationPrivileges> relations = new HashMap<>();
         files.relations().names().forEach(name -> relations.put(name, accepted.of(name)));

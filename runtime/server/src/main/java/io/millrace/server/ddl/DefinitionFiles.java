@@ -145,7 +145,7 @@ final class DefinitionFiles {
             Definition existing = find(catalog, ddl.kind(), ddl.name());
             names.add(existing == null ? ddl.name() : nameOf(existing));
             if (existing == null) {
-                warnings.addAll(missing(ddl).warnings());
+                warnings.addAll(missing(ddl));
                 continue;
             } else if (ddl.kind() != ClientDdl.Kind.FUNCTION) {
                 PolicyDdl.requireNone(factory, catalog, nameOf(existing), "drop");
@@ -159,8 +159,11 @@ final class DefinitionFiles {
         return new ProjectEdits.Defined(String.join(", ", names), warnings);
     }
 
-    private static ProjectEdits.Defined missing(ClientDdl ddl) {
-        return skipped(ddl, SqlState.UNKNOWN_TABLE, ddl.kind().noun() + " \"" + ddl.name() + "\" does not exist");
+    private static List<String> missing(ClientDdl ddl) {
+        return skipped(
+                ddl.isConditional(),
+                SqlState.UNKNOWN_TABLE,
+                ddl.kind().noun() + " \"" + ddl.name() + "\" does not exist");
     }
 
     private ProjectEdits.Defined define(ClientDdl ddl, String text, ProjectEdits.DdlClient client) throws IOException {
@@ -170,7 +173,7 @@ final class DefinitionFiles {
             return create(ddl, text, catalog, existing, client);
 
         } else if (existing == null) {
-            return missing(ddl);
+            return new ProjectEdits.Defined(ddl.name(), missing(ddl));
         }
         if (ddl.kind() != ClientDdl.Kind.FUNCTION) {
             PolicyDdl.requireNone(factory, catalog, nameOf(existing), "rename");
@@ -184,11 +187,12 @@ final class DefinitionFiles {
         return new SqlFailure(SqlState.MALFORMED_QUERY, error.reason(), error.hint(), text.codePointCount(0, offset));
     }
 
-    private static ProjectEdits.Defined skipped(ClientDdl ddl, SqlState state, String reason) {
-        if (!ddl.isConditional()) {
+    /** The warning of a statement with {@code IF EXISTS} or {@code IF NOT EXISTS} that has nothing to do. Any other fails. */
+    static List<String> skipped(boolean isConditional, SqlState state, String reason) {
+        if (!isConditional) {
             throw new SqlFailure(state, reason);
         }
-        return new ProjectEdits.Defined(ddl.name(), List.of(reason + ", skipping"));
+        return List.of(reason + ", skipping");
     }
 
     /** Names match in any case, as in queries. */
@@ -245,7 +249,8 @@ final class DefinitionFiles {
         Definition replaced = ddl.action() == ClientDdl.Action.REPLACE ? existing : null;
         String conflict = replaced != null ? null : conflict(catalog, ddl.kind(), ddl.name());
         if (conflict != null) {
-            return skipped(ddl, SqlState.DUPLICATE_TABLE, conflict);
+            return new ProjectEdits.Defined(
+                    ddl.name(), skipped(ddl.isConditional(), SqlState.DUPLICATE_TABLE, conflict));
         } else if (replaced != null
                 && ddl.kind() != ClientDdl.Kind.FUNCTION
                 && !nameOf(replaced).equals(ddl.name())) {

@@ -49,11 +49,10 @@ record IndexDdl(ProjectPipelineFactory factory, FileChanges files, ProjectEdits.
         IndexDefinition index = written.on(name)
                 .named(free -> exists(written.on(name).renamed(free).qualifiedName()));
         if (exists(index.qualifiedName())) {
-            String reason = "relation \"" + index.name() + "\" already exists";
-            if (!index.isConditional()) {
-                throw new SqlFailure(SqlState.DUPLICATE_TABLE, reason);
-            }
-            return List.of(reason + ", skipping");
+            return DefinitionFiles.skipped(
+                    index.isConditional(),
+                    SqlState.DUPLICATE_TABLE,
+                    "relation \"" + index.name() + "\" already exists");
         }
         try {
             ProjectIndexes.toServed(index.name(), index.keys(), false)

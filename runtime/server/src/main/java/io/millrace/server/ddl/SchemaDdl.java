@@ -76,10 +76,7 @@ final class SchemaDdl {
     }
 
     private static ProjectEdits.Defined skipped(String name, boolean isConditional, SqlState state, String reason) {
-        String message = "schema \"" + name + "\" " + reason;
-        if (!isConditional) {
-            throw new SqlFailure(state, message);
-        }
-        return new ProjectEdits.Defined(name, List.of(message + ", skipping"));
+        return new ProjectEdits.Defined(
+                name, DefinitionFiles.skipped(isConditional, state, "schema \"" + name + "\" " + reason));
     }
 }

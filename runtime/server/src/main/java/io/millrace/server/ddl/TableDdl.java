@@ -128,10 +128,7 @@ final class TableDdl {
     }
 
     private void skip(boolean isConditional, SqlState state, String reason) {
-        if (!isConditional) {
-            throw new SqlFailure(state, reason);
-        }
-        warnings.add(reason + ", skipping");
+        warnings.addAll(DefinitionFiles.skipped(isConditional, state, reason));
     }
 
     static boolean isAlterable(Definition table) {
