@@ -142,11 +142,7 @@ class OrdinarySchemaTest {
 
     @Test
     void namesFollowTheSearchPath() throws Exception {
-        try {
-            compare(Files.readAllLines(SCRIPTS.resolve("search-path.txt")));
-        } finally {
-            postgres.execute("DROP SCHEMA IF EXISTS north, south CASCADE");
-        }
+        compare(Files.readAllLines(SCRIPTS.resolve("search-path.txt")));
     }
 
     @Test

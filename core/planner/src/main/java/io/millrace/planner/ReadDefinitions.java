@@ -72,11 +72,6 @@ public final class ReadDefinitions {
         return publishedFunctions == null ? byName.containsKey(function) : publishedFunctions.contains(function.text());
     }
 
-    public boolean isPythonFunction(String name) {
-        Definition function = byName.get(Name.of(StatementNames.Kind.FUNCTION, name));
-        return function != null && function.create().isPythonFunction();
-    }
-
     public boolean isExpandableFunction(String name) {
         return Optional.ofNullable(byName.get(Name.of(StatementNames.Kind.FUNCTION, name)))
                 .filter(this::isExpandable)

@@ -1,14 +1,12 @@
 package io.millrace.python;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 
+import io.millrace.base.Resources;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,11 +33,7 @@ public final class WorkerScripts {
     public static Map<String, String> resources() {
         Map<String, String> scripts = new TreeMap<>();
         for (String name : NAMES) {
-            try (InputStream in = requireNonNull(WorkerScripts.class.getResourceAsStream(name), name)) {
-                scripts.put(FOLDER + name, new String(in.readAllBytes(), UTF_8));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            scripts.put(FOLDER + name, Resources.text(WorkerScripts.class, name));
         }
         return scripts;
     }

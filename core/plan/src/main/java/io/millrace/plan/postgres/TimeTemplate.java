@@ -18,10 +18,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A template of {@code to_char}, {@code to_date} and {@code to_timestamp}. A pattern of PostgreSQL that is missing here is refused. */
@@ -101,15 +99,6 @@ public final class TimeTemplate {
             case "MI", "OF", "TZH", "TZM" -> "minute";
             default -> "microsecond";
         };
-    }
-
-    /** In another notation. A field is given as it is written, such as {@code FMDDth}. */
-    public String translated(UnaryOperator<String> text, UnaryOperator<String> field) {
-        return parts.stream()
-                .map(part -> part.field.isEmpty()
-                        ? text.apply(part.written)
-                        : field.apply((part.isTrimmed ? "FM" : "") + part.written + part.suffix))
-                .collect(Collectors.joining());
     }
 
     /** @param zone empty for a timestamp without one */

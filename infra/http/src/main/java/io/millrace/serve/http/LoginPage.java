@@ -10,9 +10,7 @@ import io.millrace.access.Access;
 import io.millrace.access.Sessions;
 import io.millrace.access.User;
 import io.millrace.access.Users;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import io.millrace.base.Resources;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -81,11 +79,7 @@ final class LoginPage {
                 "Content-Security-Policy",
                 "default-src 'self'; frame-ancestors 'none'; base-uri 'none'; form-action 'self'");
         context.header("Cache-Control", "no-store");
-        try (InputStream in = LoginPage.class.getResourceAsStream("/io/millrace/serve/page/login.html")) {
-            String page = new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
-            context.html(page.replace(MESSAGE, message));
-        } catch (IOException e) {
-            throw new IllegalStateException("Cannot read the page's file login.html.", e);
-        }
+        context.html(Resources.text(LoginPage.class, "/io/millrace/serve/page/login.html")
+                .replace(MESSAGE, message));
     }
 }

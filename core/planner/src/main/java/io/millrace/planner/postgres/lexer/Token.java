@@ -2,7 +2,6 @@ package io.millrace.planner.postgres.lexer;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * A word, literal or symbol of SQL text in either dialect. Comments are not tokens, but the parts of a hint are.
@@ -50,7 +49,12 @@ public record Token(Kind kind, String text, int start) {
     }
 
     public boolean isAny(String... words) {
-        return Stream.of(words).anyMatch(this::is);
+        for (String word : words) {
+            if (is(word)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     public boolean isString() {

@@ -98,7 +98,9 @@ public final class Tokens {
 
     /** Takes all remaining tokens. */
     public List<Token> rest() {
-        return until(Set.of());
+        List<Token> rest = tokens.subList(at, tokens.size());
+        at = tokens.size();
+        return rest;
     }
 
     /** Takes the tokens before the first of these words or symbols that is outside brackets, or else all. */
