@@ -160,6 +160,11 @@ class PrivilegesTest {
                 .isEqualTo("[1] [1] 42501 42501 42501 42501 42501");
         assertThat(project.sql("bob", "TABLE over_ids;; TABLE ids;; SELECT * FROM over_ids, ids"))
                 .isEqualTo("[2] 42501 42501");
+        assertThat(
+                        project.sql(
+                                "ann",
+                                "SELECT id, n_live_tup IS NULL, has_table_privilege('accounts', 'select')::text FROM ids, pg_stat_user_tables WHERE relname = 'accounts'"))
+                .matches("\\[1\\|t(rue)?\\|false]");
         project.execute("GRANT SELECT ON accounts TO ann");
         assertThat(project.sql("ann", "TABLE accounts;; TABLE hashes")).isEqualTo("[1|x] 42501");
     }

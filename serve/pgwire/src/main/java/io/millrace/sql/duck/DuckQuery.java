@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 final class DuckQuery implements Rows {
     private final DuckDatabase database;
     private final QueryContext context;
+    /** The catalog shows the session's own rights, not those that the views of the plan give. */
+    private final QueryContext ofSession;
+
     private final ReadPlan plan;
     private final ReadEnvironment environment;
     private final PrintedQuery printed;
@@ -61,12 +64,17 @@ final class DuckQuery implements Rows {
     }
 
     DuckQuery(
-            DuckDatabase database, ReadPlan plan, Explain explain, ReadEnvironment environment, QueryContext context) {
+            DuckDatabase database,
+            ReadPlan plan,
+            Explain explain,
+            ReadEnvironment environment,
+            QueryContext ofSession) {
         this.database = database;
         this.plan = plan;
         this.explain = explain;
         this.environment = environment;
-        this.context = context;
+        this.ofSession = ofSession;
+        this.context = ofSession.forViewsOf(plan);
         this.printed = database.print(plan);
         this.selections = plan.selections(environment);
         this.unserved = new UnservedRelations(database, context);
@@ -142,7 +150,7 @@ final class DuckQuery implements Rows {
                 connection.jdbc(),
                 "SET VARIABLE session = "
                         + Token.literal(SessionValues.variable(
-                                context, database.policies(), plan.text(), printed, environment.session())));
+                                ofSession, database.policies(), plan.text(), printed, environment.session())));
     }
 
     private void betweenChunks() {

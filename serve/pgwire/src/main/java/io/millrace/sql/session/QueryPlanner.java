@@ -130,8 +130,8 @@ final class QueryPlanner {
 
     /** Runs a plan directly if it touches few rows, and otherwise in DuckDB. */
     Rows run(Choice choice, Explain explain, List<ResultColumn> columns, QueryContext ofSession, GivenRows given) {
-        QueryContext context = ofSession.forViewsOf(choice.plan);
-        ReadEnvironment environment = context.environment(choice.parameters, names, session.functions(), given);
+        ReadEnvironment environment =
+                ofSession.forViewsOf(choice.plan).environment(choice.parameters, names, session.functions(), given);
 
         DirectPlan direct = choice.plan.direct();
         if (direct != null && !session.settings().get(Settings.DIRECT_READS).equals("off")) {
@@ -145,7 +145,7 @@ final class QueryPlanner {
             }
         }
         return session.database()
-                .run(direct == null ? choice.plan : custom(choice.texts), explain, environment, columns, context);
+                .run(direct == null ? choice.plan : custom(choice.texts), explain, environment, columns, ofSession);
     }
 
     /** The digits of a numeric parameter are not known when the query is described, so those of a result cannot be told. */
