@@ -4,7 +4,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.functions.FunctionFolder;
 import io.millrace.planner.names.ProjectNames;
-import io.millrace.planner.postgres.syntax.Directive;
+import io.millrace.planner.text.Directive;
 import io.millrace.planner.text.FileSchema;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlError;

@@ -1,7 +1,7 @@
 package io.millrace.planner.names;
 
 import io.millrace.base.SearchPath;
-import io.millrace.planner.postgres.syntax.Directive;
+import io.millrace.planner.text.Directive;
 import io.millrace.planner.text.SqlStatement;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,6 @@ import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.lexer.Span;
 import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.ColumnDefinition;
-import io.millrace.planner.postgres.syntax.Directive;
 import io.millrace.planner.postgres.syntax.IndexDefinition;
 import io.millrace.planner.postgres.syntax.Notice;
 import io.millrace.planner.postgres.syntax.SchemaParser;

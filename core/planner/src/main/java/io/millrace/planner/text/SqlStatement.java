@@ -3,7 +3,6 @@ package io.millrace.planner.text;
 import io.millrace.planner.postgres.catalog.DeclaredTable;
 import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.lexer.Token;
-import io.millrace.planner.postgres.syntax.Directive;
 import io.millrace.planner.postgres.syntax.Option;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.syntax.StatementParser;

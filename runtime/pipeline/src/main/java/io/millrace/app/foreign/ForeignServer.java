@@ -11,7 +11,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.Secrets;
 import io.millrace.planner.catalog.ProjectCatalog;
-import io.millrace.planner.postgres.syntax.Directive;
+import io.millrace.planner.text.Directive;
 import io.millrace.planner.text.StatementNames;
 import java.net.URI;
 import java.net.URISyntaxException;

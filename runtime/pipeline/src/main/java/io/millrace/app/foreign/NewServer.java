@@ -8,7 +8,7 @@ import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
 import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.Clause;
-import io.millrace.planner.postgres.syntax.Directive;
+import io.millrace.planner.text.Directive;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -5,7 +5,7 @@ import io.millrace.planner.ClientDdl;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.names.ProjectNames;
-import io.millrace.planner.postgres.syntax.Directive;
+import io.millrace.planner.text.Directive;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.StatementNames;
 import io.millrace.sql.edit.ProjectEdits;

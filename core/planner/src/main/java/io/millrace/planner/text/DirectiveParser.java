@@ -1,7 +1,9 @@
-package io.millrace.planner.postgres.syntax;
+package io.millrace.planner.text;
 
 import io.millrace.base.SearchPath;
 import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Option;
+import io.millrace.planner.postgres.syntax.Tokens;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -59,7 +61,7 @@ final class DirectiveParser {
         if (!in.is("WITH", "(")) {
             throw in.unexpected("WITH ('connector' = 'postgres-cdc', 'hostname' = …)");
         }
-        return TableParser.options(in);
+        return Option.toMap(Option.parse(in));
     }
 
     private String newName() {

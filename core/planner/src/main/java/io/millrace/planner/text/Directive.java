@@ -1,7 +1,10 @@
-package io.millrace.planner.postgres.syntax;
+package io.millrace.planner.text;
 
 import io.millrace.base.SearchPath;
 import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.PolicyStatement;
+import io.millrace.planner.postgres.syntax.PrivilegeStatement;
+import io.millrace.planner.postgres.syntax.Tokens;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
