@@ -32,6 +32,18 @@ public final class EventFingerprints {
         return new EventFingerprints(positions, fingerprints, indexOf(from), indexOf(to));
     }
 
+    /** Those of the events at some ascending positions; 0 where it has none. */
+    public long[] at(long[] some) {
+        long[] found = new long[some.length];
+        for (int i = 0, event = start; i < found.length; i++) {
+            while (event < end && positions[event] < some[i]) {
+                event++;
+            }
+            found[i] = event < end && positions[event] == some[i] ? fingerprints[event] : 0;
+        }
+        return found;
+    }
+
     private int indexOf(long position) {
         int found = Arrays.binarySearch(positions, start, end, position);
         return found >= 0 ? found : -found - 1;

@@ -3,6 +3,7 @@ package io.millrace.dataflow;
 import io.millrace.data.Batch;
 import io.millrace.data.FailedRow;
 import io.millrace.state.ColdState;
+import io.millrace.table.TableCursor;
 import java.util.BitSet;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,11 @@ public interface OperatorContext {
     /** Makes calls to the outside and waits for them, for operators whose node in the plan is such a call. Asked for in {@code open}. */
     default ExternalCalls externalCalls() {
         return ExternalCalls.WAITING;
+    }
+
+    /** The rows of the shared table that a scan reads, by the id of its plan node. */
+    default TableCursor table(int scan) {
+        throw new IllegalStateException("no table is shared here");
     }
 
     /** Where this instance keeps what it has evicted. */

@@ -32,6 +32,16 @@ public interface Source extends AutoCloseable {
      */
     List<SourceReader> createReaders(Map<String, Long> positions) throws Exception;
 
+    /** Whether it is a keyed table with a {@link TableLog}, which always has all its current rows. Asking touches nothing outside. */
+    default boolean isShareable() {
+        return false;
+    }
+
+    /** Has a {@linkplain #isShareable shareable} source leave its events to a shared table. Called before its readers are created. */
+    default void share(TableLog.Reading reading) {
+        throw new IllegalStateException("this source is not shareable");
+    }
+
     /** Whether several processes can each read some of its splits; see {@link #restrictTo}. */
     default boolean isDivisible() {
         return false;

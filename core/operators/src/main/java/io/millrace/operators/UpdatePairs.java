@@ -29,33 +29,35 @@ public final class UpdatePairs {
 
     /** Whether a row and the next one have the same value. Arrays, maps and rows always count as changed. */
     public static boolean isUnchanged(Column column, int row) {
-        int next = row + 1;
-        if (column.isNull(row) || column.isNull(next)) {
-            return column.isNull(row) && column.isNull(next);
+        return areEqual(column, row, column, row + 1);
+    }
+
+    /** The same for any two rows of columns with one physical type. */
+    public static boolean areEqual(Column column, int row, Column others, int other) {
+        if (column.isNull(row) || others.isNull(other)) {
+            return column.isNull(row) && others.isNull(other);
         } else if (column instanceof LongColumn longs) {
-            return longs.get(row) == longs.get(next);
+            return longs.get(row) == ((LongColumn) others).get(other);
         } else if (column instanceof IntColumn ints) {
-            return ints.get(row) == ints.get(next);
-        } else if (column instanceof BytesColumn texts) {
+            return ints.get(row) == ((IntColumn) others).get(other);
+        } else if (column instanceof BytesColumn texts && others instanceof BytesColumn otherTexts) {
             return Arrays.equals(
                     texts.bytes(),
                     texts.start(row),
-                    texts.start(row) + texts.length(row),
-                    texts.bytes(),
-                    texts.start(next),
-                    texts.start(next) + texts.length(next));
+                    texts.end(row),
+                    otherTexts.bytes(),
+                    otherTexts.start(other),
+                    otherTexts.end(other));
         } else if (column instanceof BooleanColumn flags) {
-            return flags.get(row) == flags.get(next);
+            return flags.get(row) == ((BooleanColumn) others).get(other);
         } else if (column instanceof DoubleColumn doubles) {
-            return Double.compare(doubles.get(row), doubles.get(next)) == 0;
+            return Double.compare(doubles.get(row), ((DoubleColumn) others).get(other)) == 0;
         } else if (column instanceof FloatColumn floats) {
-            return Float.compare(floats.get(row), floats.get(next)) == 0;
-        } else if (column instanceof ObjectColumn objects) {
-            Object value = objects.get(row);
-            return (value instanceof DecimalData || value instanceof TimestampData)
-                    && Objects.equals(value, objects.get(next));
+            return Float.compare(floats.get(row), ((FloatColumn) others).get(other)) == 0;
         }
-        return false;
+        Object value = ((ObjectColumn) column).get(row);
+        return (value instanceof DecimalData || value instanceof TimestampData)
+                && Objects.equals(value, ((ObjectColumn) others).get(other));
     }
 
     /** Drops the updates that change nothing, as a projection makes them. Null if no row is left. */

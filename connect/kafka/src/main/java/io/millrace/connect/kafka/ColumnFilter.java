@@ -24,6 +24,7 @@ final class ColumnFilter {
     /** Of the first event with that header. The rows of a copy all have the same. */
     private byte @Nullable [] allHeaders;
 
+    private Set<String> lastColumns = Set.of();
     private boolean wasComplete;
 
     ColumnFilter(List<String> needed) {
@@ -31,22 +32,29 @@ final class ColumnFilter {
     }
 
     boolean isComplete(Events events, int event) throws DecodeException {
+        return columnsOf(events, event) == null || wasComplete;
+    }
+
+    /** The columns that an event was stored with, which are the same object until they change; null for all. */
+    @Nullable
+    Set<String> columnsOf(Events events, int event) throws DecodeException {
         if (allHeaders != null && events.hasEncodedHeaders(event, allHeaders)) {
-            return wasComplete;
+            return lastColumns;
         }
         ByteBuffer header = events.header(event, HEADER);
         if (header != null && !header.equals(lastHeader)) {
             byte[] json = new byte[header.remaining()];
             header.get(json);
             try {
-                wasComplete = parse(json).containsAll(needed);
+                lastColumns = parse(json);
             } catch (IOException e) {
                 throw new DecodeException("header '" + FeedStream.COLUMNS + "' is not a JSON array of names");
             }
+            wasComplete = lastColumns.containsAll(needed);
             lastHeader = ByteBuffer.wrap(json);
             allHeaders = events.encodedHeaders(event);
         }
-        return header == null || wasComplete;
+        return header == null ? null : lastColumns;
     }
 
     static Set<String> parse(byte[] json) throws IOException {

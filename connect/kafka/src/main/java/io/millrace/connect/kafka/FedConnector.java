@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.flink.configuration.ConfigOption;
@@ -317,10 +318,15 @@ public abstract class FedConnector implements KafkaBackedConnector {
         String bootstrapServers = properties.bootstrapServers();
         StreamSharing sharing = sharing(options);
         DecodingSource unconnected = sourceOfTopic(request, fed, List.of(preferred), bootstrapServers, false);
+        boolean isShareable = sharing != null
+                && fed.isKeyed()
+                && options.get(FedOptions.PARTITIONS) == 1
+                && options.find(FedOptions.RETENTION).isEmpty()
+                && !table.options().containsKey(KafkaConnectorOptions.SCAN_BOUNDED_MODE.key())
+                && !properties.hasInterceptors();
         return new FedSource(
                 unconnected,
-                sharing != null,
-                mergesPartitions(),
+                new FedSource.Traits(sharing != null, mergesPartitions(), isShareable),
                 (registers, isNative, holdsVersions, tagsSubstreams) -> {
                     StreamAssignment streams = sharing == null || !registers
                             ? null
@@ -331,15 +337,16 @@ public abstract class FedConnector implements KafkaBackedConnector {
                     List<NewTopic> topics = parts.stream()
                             .map(part -> part.subscription().topic())
                             .toList();
-                    return new FedSource.Found(
+                    KafkaSource source = sourceOfTopic(
+                            tagsSubstreams ? request.withSubstreams() : request,
+                            fed,
+                            topics,
                             bootstrapServers,
-                            sourceOfTopic(
-                                    tagsSubstreams ? request.withSubstreams() : request,
-                                    fed,
-                                    topics,
-                                    bootstrapServers,
-                                    holdsVersions),
-                            parts);
+                            holdsVersions);
+                    BiFunction<SourceRequest, EventMetadata, KafkaSource> wholeRows = (whole, metadata) -> connect(
+                            whole, fed, topics, bootstrapServers, KafkaSource.TopicSetUp.NONE, List.of(metadata));
+                    return new FedSource.Found(
+                            bootstrapServers, source, parts, () -> new FeedTableLog(source, table, wholeRows));
                 });
     }
 
@@ -414,14 +421,8 @@ public abstract class FedConnector implements KafkaBackedConnector {
             List<NewTopic> topics,
             String bootstrapServers,
             boolean holdsVersions) {
-        TableOptions options = new TableOptions(request.table());
-        KafkaConnector connector = connectorOfTopic(fed);
-        SourceRequest ofTopic = new SourceRequest(
-                tableOfTopic(
-                        request.table(),
-                        fed,
-                        topics.stream().map(NewTopic::name).collect(Collectors.joining(";")),
-                        bootstrapServers),
+        SourceRequest tagged = new SourceRequest(
+                request.table(),
                 request.producedType(),
                 request.paths(),
                 // Sources with equal keys share their decoding.
@@ -431,20 +432,46 @@ public abstract class FedConnector implements KafkaBackedConnector {
                 request.needed(),
                 request.neededFields(),
                 request.limit());
-        KafkaSource source = connector.createSource(
-                ofTopic,
-                directory -> {
-                    for (NewTopic topic : topics) {
-                        directory.create(topic);
-                    }
-                },
-                metadata(request, options, holdsVersions));
+        KafkaSource.TopicSetUp setUp = directory -> {
+            for (NewTopic topic : topics) {
+                directory.create(topic);
+            }
+        };
+        KafkaSource source = connect(
+                tagged,
+                fed,
+                topics,
+                bootstrapServers,
+                setUp,
+                metadata(request, new TableOptions(request.table()), holdsVersions));
         if (fed.isKeyed()) {
-            source.configureDecoders(
-                    decoder -> decoder.deletingUndecodableRows().skippingIncompleteRows());
+            source.configureDecoders(EventDecoder::skippingIncompleteRows);
         }
-        source.configureDecoders(decoder -> decoder.usingWriterSchemas(
-                () -> new FeedSchemas(client(options), request.table().name())));
+        return source;
+    }
+
+    private KafkaSource connect(
+            SourceRequest request,
+            FeedTable fed,
+            List<NewTopic> topics,
+            String bootstrapServers,
+            KafkaSource.TopicSetUp setUp,
+            List<EventMetadata> metadata) {
+        String names = topics.stream().map(NewTopic::name).collect(Collectors.joining(";"));
+        SourceRequest ofTopic = new SourceRequest(
+                tableOfTopic(request.table(), fed, names, bootstrapServers),
+                request.producedType(),
+                request.paths(),
+                request.metadataKeys(),
+                request.needed(),
+                request.neededFields(),
+                request.limit());
+        KafkaSource source = connectorOfTopic(fed).createSource(ofTopic, setUp, metadata);
+        if (fed.isKeyed()) {
+            source.configureDecoders(EventDecoder::deletingUndecodableRows);
+        }
+        source.configureDecoders(decoder -> decoder.usingWriterSchemas(() -> new FeedSchemas(
+                client(new TableOptions(request.table())), request.table().name())));
         return source;
     }
 

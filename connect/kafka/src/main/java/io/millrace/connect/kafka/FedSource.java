@@ -1,5 +1,6 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.app.demo.Event;
 import io.millrace.connect.format.DecodingSource;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -13,6 +14,7 @@ import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SourceProblem;
 import io.millrace.dataflow.SourceReader;
 import io.millrace.dataflow.SplitOutput;
+import io.millrace.dataflow.TableLog;
 import io.millrace.dataflow.TransactionLog;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -27,6 +29,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +40,8 @@ final class FedSource implements DecodingSource {
     private final Lookup lookup;
     private final boolean isStreamed;
     private final boolean hasSubstreams;
+    private final boolean isShareable;
+    private volatile TableLog.@Nullable Reading shared;
     private volatile DecodingSource topic;
     private @Nullable String recalled;
     private @Nullable Found found;
@@ -49,8 +54,16 @@ final class FedSource implements DecodingSource {
     private volatile @Nullable TransactionLog transactions;
     private final Map<Part, RunningFeed> running = new LinkedHashMap<>();
 
-    /** A table's feeds, and the source that reads their topics. */
-    record Found(String bootstrapServers, DecodingSource topic, List<Part> parts) implements Source.Ingestion {
+    /** What a feed can do; see {@link Source#trackTransactions}, {@link Source#tagSubstreams} and {@link Source#isShareable}. */
+    record Traits(boolean isStreamed, boolean hasSubstreams, boolean isShareable) {}
+
+    /**
+     * A table's feeds, and the source that reads their topics.
+     *
+     * @param log asked once that source has readers
+     */
+    record Found(String bootstrapServers, DecodingSource topic, List<Part> parts, Supplier<TableLog> log)
+            implements Source.Ingestion {
         @Override
         public boolean isReadable() throws Exception {
             boolean areAll = true;
@@ -80,9 +93,10 @@ final class FedSource implements DecodingSource {
     }
 
     /** @param unconnected decodes the table's events, and is never read */
-    FedSource(DecodingSource unconnected, boolean isStreamed, boolean hasSubstreams, Lookup lookup) {
-        this.hasSubstreams = hasSubstreams;
-        this.isStreamed = isStreamed;
+    FedSource(DecodingSource unconnected, Traits traits, Lookup lookup) {
+        this.hasSubstreams = traits.hasSubstreams;
+        this.isShareable = traits.isShareable;
+        this.isStreamed = traits.isStreamed;
         this.topic = unconnected;
         this.lookup = lookup;
     }
@@ -118,14 +132,39 @@ final class FedSource implements DecodingSource {
             if (outdated != null) {
                 throw new MillraceException(ErrorCode.NOT_FOUND, outdated);
             }
-            return find(false).topic().createReaders(positions);
+            return readers(find(false), positions);
         }
         Found own = find(true);
         requireSameTopic(own, positions);
-        List<SourceReader> readers = new ArrayList<>(topic.createReaders(positions));
+        List<SourceReader> readers = new ArrayList<>(readers(own, positions));
         startFeed(own, positions);
         own.parts().forEach(part -> readers.add(new Watch(part.subscription())));
         return readers;
+    }
+
+    private List<SourceReader> readers(Found own, Map<String, Long> positions) throws Exception {
+        return inPlaceOf(own.topic().createReaders(positions), own, positions);
+    }
+
+    /** The topic's readers hold nothing until they run. Its source still says what the topic is and where it ends. */
+    private List<SourceReader> inPlaceOf(List<SourceReader> ofTopic, Found own, Map<String, Long> positions) {
+        TableLog.Reading reading = shared;
+        return reading == null ? ofTopic : List.of(reading.start(own.log().get(), positions));
+    }
+
+    @Override
+    public boolean isShareable() {
+        return isShareable;
+    }
+
+    @Override
+    public void share(TableLog.Reading reading) {
+        shared = reading;
+    }
+
+    @Override
+    public boolean hasAllCurrentRows() {
+        return isShareable;
     }
 
     @Override
@@ -279,7 +318,8 @@ final class FedSource implements DecodingSource {
     /** The feed is the other process's to run. */
     @Override
     public Optional<List<SourceReader>> follow(Map<String, Long> positions) throws Exception {
-        return find(false).topic().follow(positions);
+        Found own = find(false);
+        return own.topic().follow(positions).map(readers -> inPlaceOf(readers, own, positions));
     }
 
     /** Has no splits; fails when the feed does. The engine takes no rows before every reader has opened its splits. */
@@ -348,7 +388,8 @@ final class FedSource implements DecodingSource {
 
     @Override
     public InitialRead initialRead() {
-        return topic.initialRead();
+        TableLog.Reading reading = shared;
+        return reading == null ? topic.initialRead() : reading.initialRead();
     }
 
     @Override
@@ -358,7 +399,8 @@ final class FedSource implements DecodingSource {
 
     @Override
     public Map<String, Long> lag() {
-        return topic.lag();
+        TableLog.Reading reading = shared;
+        return reading == null ? topic.lag() : reading.lag();
     }
 
     @Override
@@ -370,11 +412,12 @@ final class FedSource implements DecodingSource {
 
     @Override
     public synchronized @Nullable String waitingFor() {
+        TableLog.Reading reading = shared;
         return running.values().stream()
                 .map(RunningFeed::waitingFor)
                 .filter(Objects::nonNull)
                 .findFirst()
-                .orElse(topic.waitingFor());
+                .orElse(reading == null ? topic.waitingFor() : reading.waitingFor());
     }
 
     @Override

@@ -488,6 +488,11 @@ final class KafkaSource implements DecodingSource {
         return topicIds;
     }
 
+    /** Of the partitions that it has found. */
+    Set<String> splitNames() {
+        return Set.copyOf(splitsByName.keySet());
+    }
+
     Scan scan() {
         return scan;
     }

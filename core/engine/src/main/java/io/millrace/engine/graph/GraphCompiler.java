@@ -11,6 +11,7 @@ import io.millrace.expression.ExpressionCompiler;
 import io.millrace.expression.user.FunctionClasses;
 import io.millrace.plan.ChangelogNormalize;
 import io.millrace.plan.Exchange;
+import io.millrace.plan.Join;
 import io.millrace.plan.MiniBatchAssigner;
 import io.millrace.plan.OnError;
 import io.millrace.plan.Plan;
@@ -27,6 +28,7 @@ import io.millrace.plan.engines.SoundPlan;
 import io.millrace.plan.spec.Columns;
 import io.millrace.plan.spec.Distribution;
 import io.millrace.plan.spec.Input;
+import io.millrace.plan.spec.JoinType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -51,6 +53,10 @@ public final class GraphCompiler implements AutoCloseable {
     public static final ConfigOption<Boolean> TOTALS_AT_ONCE =
             ConfigOptions.key("millrace.internal.totals-at-once").booleanType().defaultValue(false);
 
+    /** Whether a plan may read {@linkplain SharedPlan shared tables}. Set by the runtime, if its sinks can be rebuilt and it runs in one process. */
+    public static final ConfigOption<Boolean> SHARES_TABLES =
+            ConfigOptions.key("millrace.internal.shares-tables").booleanType().defaultValue(false);
+
     private final Plan planned;
     /** The same with what the planner got wrong put right. */
     private final Plan plan;
@@ -63,6 +69,7 @@ public final class GraphCompiler implements AutoCloseable {
     private final OperatorTable table;
     private final ColumnUse columnUse;
     private final Recursions loops;
+    private final SharedPlan shared;
     private final Map<Integer, Prepared> prepared = new HashMap<>();
     private final List<NodeCoverage> coverage = new ArrayList<>();
 
@@ -97,6 +104,14 @@ public final class GraphCompiler implements AutoCloseable {
         this.table = new OperatorTable(sound, connectors, configuration, expressions);
         this.columnUse = new ColumnUse(plan);
         this.loops = new Recursions(plan);
+        this.shared = new SharedPlan(sound, expressions);
+        if (configuration.get(SHARES_TABLES)) {
+            shared.add(
+                    columnUse,
+                    connectors,
+                    settings,
+                    node -> table.beforeKeys(node).isEmpty());
+        }
         for (PlanNode node : plan.nodes()) {
             coverage.add(prepareOrRefuse(node));
         }
@@ -170,12 +185,12 @@ public final class GraphCompiler implements AutoCloseable {
         List<GraphNode> nodes = new ArrayList<>();
         Map<Integer, List<Port>> ports = new HashMap<>();
         for (PlanNode node : plan.nodes()) {
-            if (!loops.isInLoop(node)) {
+            if (!loops.isInLoop(node) && !shared.isMerged(node)) {
                 ports.put(node.id(), link(node, nodes, ports));
             }
         }
         prepared.clear();
-        return new Graph(nodes, onError, LeftOutRule.of(nodes, sound));
+        return new Graph(nodes, onError, LeftOutRule.of(nodes, sound, shared::has));
     }
 
     /**
@@ -236,8 +251,15 @@ public final class GraphCompiler implements AutoCloseable {
     }
 
     private Prepared prepare(PlanNode node) {
-        if (loops.isInLoop(node)) {
-            return Prepared.NOTHING; // it runs inside the operator of its recursion
+        if (loops.isInLoop(node) || shared.isMerged(node)) {
+            return Prepared.NOTHING; // it runs inside the operator of a later node
+        } else if (shared.has(node)) {
+            List<OperatorTable.NamedFactory> operators = shared.operators(node);
+            Source source = node instanceof TableSourceScan scan
+                    ? connectors.createSource(ScanPlan.of(scan, columnUse.neededWithPushedDown(scan))
+                            .request())
+                    : null;
+            return new Prepared(source, operators, null);
         } else if (node instanceof TableSourceScan scan) {
             ScanPlan planned = ScanPlan.of(scan, columnUse.neededWithPushedDown(scan));
             Source source = connectors.createSource(planned.request());
@@ -279,7 +301,7 @@ public final class GraphCompiler implements AutoCloseable {
 
     private List<Port> link(PlanNode node, List<GraphNode> nodes, Map<Integer, List<Port>> ports) {
         Prepared ready = Objects.requireNonNull(prepared.get(node.id()), "prepared");
-        if (node instanceof Exchange exchange) {
+        if (node instanceof Exchange exchange && !shared.isNeedless(exchange)) {
             return routed(
                     chain(node, ready, List.of(portsOf(node, 0, ports)), nodes).get(0), routing(exchange));
         } else if (node instanceof Union || node instanceof MiniBatchAssigner) {
@@ -312,6 +334,11 @@ public final class GraphCompiler implements AutoCloseable {
         } else if (node instanceof Recursion recursion) {
             for (PlanNode input : loops.inputsOfLoop(recursion)) {
                 open.add(routed(Objects.requireNonNull(ports.get(input.id()), "ports"), new Routing.Single()));
+            }
+        } else if (node instanceof Join join && shared.has(join)) {
+            for (int input : shared.inputsOf(join)) {
+                List<Port> from = Objects.requireNonNull(ports.get(input), "ports");
+                open.add(join.join().joinType() == JoinType.INNER ? routed(from, new Routing.Single()) : from);
             }
         } else {
             for (int input = 0; input < node.inputs().size(); input++) {

@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +46,12 @@ public sealed interface LeftOutRule {
         }
     }
 
-    /** By the index of each node that has a rule. */
-    static Map<Integer, LeftOutRule> of(List<GraphNode> nodes, SoundPlan sound) {
+    /**
+     * By the index of each node that has a rule.
+     *
+     * @param isShared whether a node is of the {@link SharedPlan}
+     */
+    static Map<Integer, LeftOutRule> of(List<GraphNode> nodes, SoundPlan sound, Predicate<PlanNode> isShared) {
         Map<Integer, LeftOutRule> rules = new HashMap<>();
         UniqueKeys keys = new UniqueKeys(sound.plan());
         for (GraphNode node : nodes) {
@@ -54,7 +59,9 @@ public sealed interface LeftOutRule {
             if (node instanceof GraphNode.SinkNode sink) {
                 rule = ofSink(sink.rows());
             } else if (node instanceof GraphNode.OperatorNode) {
-                rule = ofOperator(node, sound, keys);
+                rule = isShared.test(sound.plan().node(node.planNodeId()))
+                        ? new ByRetraction()
+                        : ofOperator(node, sound, keys);
             } else if (node instanceof GraphNode.SourceNode source
                     && source.source().deletesUndecodableRows()) {
                 rule = byKey(sound.plan().node(node.planNodeId()), keys);

@@ -127,6 +127,16 @@ final class PlanHashes {
         Result result = result(planNode.id());
         if (node instanceof GraphNode.SourceNode && planNode instanceof TableSourceScan scan) {
             return new Fingerprint.Hashes(hash("source", source(scan)), List.of());
+        } else if (node.name().equals(SharedPlan.CHANGES)) {
+            // Which rows it sees depends on the columns that it needs.
+            return new Fingerprint.Hashes(
+                    hash(
+                            node.name(),
+                            result.own(),
+                            result.columns().stream()
+                                    .filter(column -> !column.equals(UNREAD))
+                                    .toList()),
+                    List.of());
         } else if (node instanceof GraphNode.SinkNode table && planNode instanceof Sink sink) {
             return new Fingerprint.Hashes(
                     isExact ? hash(table.table(), sink.sink(), result.own()) : hash("sink", table.table()), List.of());

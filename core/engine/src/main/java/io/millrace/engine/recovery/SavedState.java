@@ -165,6 +165,27 @@ public record SavedState(
         }
     }
 
+    /**
+     * Whether the newest snapshot has an instance of a node that is not among these. False if it cannot be read, which {@link #find} reports.
+     *
+     * @param telling the nodes that only snapshots of this graph have, so that the rest need not be read
+     */
+    public static boolean hasOtherNodes(StateFolder folder, List<String> nodes, List<String> telling) {
+        boolean[] hasOthers = {false};
+        try {
+            if (!folder.snapshots().isEmpty()) {
+                var unused = readHead(folder, folder.newestSnapshot(), nodes, (kind, part) -> {
+                    String node = kind == PartKinds.DATAFLOW || kind == PartKinds.EXCHANGE ? null : part.readUTF();
+                    hasOthers[0] = node != null && !nodes.contains(node);
+                    return node == null || !(hasOthers[0] || telling.contains(node));
+                });
+            }
+        } catch (IOException | MillraceException e) {
+            LOG.debug("The newest snapshot in {} cannot be read.", folder.path(), e);
+        }
+        return hasOthers[0];
+    }
+
     /** Goes through a snapshot, and hands over the parts of the dataflow's state. */
     static SnapshotExtent read(StateFolder folder, long first, List<String> nodes, Restoring dataflow)
             throws IOException {

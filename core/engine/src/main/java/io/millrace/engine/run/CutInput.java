@@ -6,12 +6,14 @@ import io.millrace.engine.align.SplitState;
 import io.millrace.engine.epoch.EpochCut;
 import io.millrace.engine.epoch.SplitName;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,8 @@ final class CutInput {
 
     /** Less once a step has been divided, since nothing is gained by holding much of it then. */
     private long maxStepBytes = maxWholeBytes;
+
+    private boolean isSmallestFirst;
 
     /**
      * What has been read ahead.
@@ -163,8 +167,33 @@ final class CutInput {
 
     /** Whether the cut's input does not fit into memory. */
     boolean overflows() {
+        if (splits().stream().noneMatch(CutInput::overflows)) {
+            return false;
+        }
+        Split first = isSmallestFirst ? unfinished().get(0) : null;
+        return first == null
+                || overflows(first)
+                || !first.feed().isShort(first.name().split());
+    }
+
+    private static boolean overflows(Split split) {
+        return split.feed().overflows(split.name().split());
+    }
+
+    /** A divided step takes one split after the other. In a first load, the largest table then finds the others complete, and they find it empty. */
+    void takeSmallestFirst() {
+        isSmallestFirst = true;
+    }
+
+    /** The splits that are not at their wanted positions, the nearest first. */
+    private List<Split> unfinished() {
+        ToLongFunction<Split> rest =
+                split -> split.feed().wanted.getOrDefault(split.name().split(), 0L)
+                        - split.queue().position();
         return splits().stream()
-                .anyMatch(split -> split.feed().overflows(split.name().split()));
+                .filter(split -> rest.applyAsLong(split) > 0)
+                .sorted(Comparator.comparingLong(rest))
+                .toList();
     }
 
     List<SplitName> shortSplits() {
@@ -187,7 +216,7 @@ final class CutInput {
 
     /** What is there up to the cut's limits, or a share of about a part if that is more. */
     List<SourceFeeds.TakenBatch> takePart(Cut cut, int maxRows) {
-        List<Split> splits = splits();
+        List<Split> splits = isSmallestFirst ? unfinished().subList(0, 1) : splits();
         Function<Split, int[]> rowsByBatch = split -> split.queue().rowsOf(batchesWithin(cut, split));
         long rows = splits.stream()
                 .flatMapToInt(split -> IntStream.of(rowsByBatch.apply(split)))

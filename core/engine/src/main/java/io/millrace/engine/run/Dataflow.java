@@ -16,6 +16,7 @@ import io.millrace.engine.recovery.PartKinds;
 import io.millrace.engine.recovery.SpilledFiles;
 import io.millrace.engine.recovery.StateFolder;
 import io.millrace.engine.recovery.Transition;
+import io.millrace.engine.table.TableCursors;
 import io.millrace.spill.MemoryBudget;
 import io.millrace.state.StateInput;
 import io.millrace.state.StateOutput;
@@ -60,6 +61,7 @@ public final class Dataflow implements AutoCloseable {
     private RandomKey randomKey = RandomKey.create();
     private final Instances instances;
     private final StateParts parts;
+    private final TableCursors tables;
     private final List<SinkTime> sinkTimes = new ArrayList<>();
     private final Set<Integer> endedSources = new TreeSet<>();
     private List<List<Task>> levels = new ArrayList<>();
@@ -173,6 +175,7 @@ public final class Dataflow implements AutoCloseable {
                 stateMemory::reportInFlight,
                 System::nanoTime);
         this.rounds = new WatermarkRounds(graph);
+        this.tables = new TableCursors(graph);
         this.workers = new Workers(name, workerCount);
         this.instances = new Instances(graph, placement, this::createInstance, stateMemory.batches());
         this.parts = new StateParts(graph, instances.byNode(), instances.exchanges());
@@ -234,7 +237,8 @@ public final class Dataflow implements AutoCloseable {
                 memory,
                 watch,
                 stateMemory.add(graph, node, id, operator),
-                () -> keepsAnswers);
+                () -> keepsAnswers,
+                tables);
     }
 
     private Operator createOperator(GraphNode node, LeftOutRows leftOut) {
@@ -398,6 +402,10 @@ public final class Dataflow implements AutoCloseable {
         return instances;
     }
 
+    TableCursors tables() {
+        return tables;
+    }
+
     EpochWatch watch() {
         return watch;
     }
@@ -470,6 +478,7 @@ public final class Dataflow implements AutoCloseable {
         SpilledFiles files = folder.spilledFiles();
         files.attach(stateMemory.folder());
         files.project().ifPresent(stateMemory.rowCaches()::shareWithin);
+        files.project().ifPresent(tables::storeIn);
         parts.findFiles(name -> files.open(name, stateMemory.folder()));
     }
 
@@ -496,8 +505,10 @@ public final class Dataflow implements AutoCloseable {
     /** Takes what the record of the next epoch says about splits and answers, and gives the rows for {@link #runEpoch}. */
     List<Input> prepare(EpochRecord epoch, List<SourceFeeds.TakenBatch> batches) {
         epoch.opened().forEach(this::openSplit);
+        tables.beginEpoch();
         List<Input> inputs = new ArrayList<>();
         for (SourceFeeds.TakenBatch each : batches) {
+            tables.advance(each.source(), each.batch());
             instances.countUndecodable(each);
             if (each.batch().rows() != null) {
                 var unused = instances.ofSplit(each.source(), each.batch().split()); // it may get answers below
@@ -797,6 +808,7 @@ public final class Dataflow implements AutoCloseable {
                 }
             }
         }
+        tables.close();
         stateMemory.close();
         if (failure != null) {
             throw failure;

@@ -147,6 +147,10 @@ public final class EpochLoop implements AutoCloseable {
         if (!isBounded()) {
             cuts.joinTimeline();
         }
+        graph.sources().forEach(node -> feeds.share(node, dataflow.tables()));
+        if (!dataflow.tables().sources().isEmpty()) {
+            feeds.changeInput(CutInput::takeSmallestFirst);
+        }
         readers.create(source -> lasting == null ? Map.of() : lasting.start(source));
     }
 
@@ -198,7 +202,9 @@ public final class EpochLoop implements AutoCloseable {
     /** Takes a step if the committer has room; returns the nanoseconds until the next is due without a wake-up. */
     public long advance() {
         checkFailure();
-        if (committer.hasRoom()) {
+        if (!dataflow.tables().areReady()) {
+            return Scheduler.whenIdle(); // their readers wake it when they open their splits
+        } else if (committer.hasRoom()) {
             step();
         }
         boolean needsDelivery = phase.needsDelivery();

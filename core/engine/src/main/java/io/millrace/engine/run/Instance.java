@@ -18,9 +18,11 @@ import io.millrace.engine.graph.GraphEdge;
 import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.graph.ResultsInState;
 import io.millrace.engine.graph.Routing;
+import io.millrace.engine.table.TableCursors;
 import io.millrace.operators.UpdatePairs;
 import io.millrace.plan.OnError;
 import io.millrace.state.ColdState;
+import io.millrace.table.TableCursor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -48,6 +50,7 @@ final class Instance implements OperatorContext, Output {
     private final EpochClock clock;
     private final EpochRandom random;
     private final BooleanSupplier keepsAnswers;
+    private final TableCursors tables;
 
     /** Null if its operator asks nobody outside. */
     private @Nullable RecordedCalls calls;
@@ -149,7 +152,9 @@ final class Instance implements OperatorContext, Output {
             MemoryShare memory,
             EpochWatch watch,
             StateMemory.Share share,
-            BooleanSupplier keepsAnswers) {
+            BooleanSupplier keepsAnswers,
+            TableCursors tables) {
+        this.tables = tables;
         this.graph = graph;
         this.node = node;
         this.id = id;
@@ -769,6 +774,11 @@ final class Instance implements OperatorContext, Output {
     @Override
     public boolean fitsInMemory(long stateBytes) {
         return share.canPin(stateBytes);
+    }
+
+    @Override
+    public TableCursor table(int scan) {
+        return tables.ofScan(scan);
     }
 
     @Override

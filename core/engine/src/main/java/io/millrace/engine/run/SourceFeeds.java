@@ -7,7 +7,9 @@ import io.millrace.engine.align.Cut;
 import io.millrace.engine.epoch.EpochCut;
 import io.millrace.engine.epoch.EpochRecord;
 import io.millrace.engine.epoch.SplitName;
+import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.recovery.Transition;
+import io.millrace.engine.table.TableCursors;
 import io.millrace.spill.MemoryPool;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -333,6 +335,12 @@ final class SourceFeeds {
         if (!ranges.isEmpty()) {
             keepRowPositions();
         }
+    }
+
+    /** Has a source read its shared table, if it has one; said before its readers are created. */
+    void share(GraphNode.SourceNode node, TableCursors tables) {
+        List<Transition.Skip> own = skips;
+        tables.share(node, own, batch -> SkippedEvents.without(own, batch));
     }
 
     /** The queues of all splits; null until every reader has opened its splits. */

@@ -153,8 +153,11 @@ public final class StandbyReplica implements AutoCloseable {
             hasCaughtUp = true;
             TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
         } else if (startSources(epoch, restored)) {
-            List<SourceFeeds.TakenBatch> batches = feeds.takeAgain(epoch);
-            if (batches == null) {
+            boolean isReady = dataflow.tables().areReady();
+            List<SourceFeeds.TakenBatch> batches = isReady ? feeds.takeAgain(epoch) : null;
+            if (!isReady) {
+                TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+            } else if (batches == null) {
                 feeds.await(LOOK_MILLIS);
             } else if (isUnchanged(epoch, batches)) {
                 snapshot = null;
@@ -189,10 +192,11 @@ public final class StandbyReplica implements AutoCloseable {
         }
     }
 
-    /** Sources are read from the first epoch on that takes something from them; whether all of this one's can be. */
+    /** Starts the sources of an epoch, and those of shared tables, which any epoch may search. Returns whether all can be read. */
     private boolean startSources(EpochRecord epoch, SnapshotExtent restored) throws Exception {
-        for (EpochRecord.Range range : epoch.ranges()) {
-            int index = range.split().source();
+        Set<Integer> needed = new TreeSet<>(dataflow.tables().sources());
+        epoch.ranges().forEach(range -> needed.add(range.split().source()));
+        for (int index : needed) {
             if (reading.contains(index)) {
                 continue;
             }
@@ -200,6 +204,7 @@ public final class StandbyReplica implements AutoCloseable {
             node.source()
                     .recall(Objects.requireNonNull(restored.sources().get(index))
                             .notes());
+            feeds.share(node, dataflow.tables());
             Optional<List<SourceReader>> made = node.source().follow(positions.start(index, pending));
             if (made.isEmpty()) {
                 rest = "table " + node.table() + " is read by one process at a time";

@@ -2,6 +2,7 @@ package io.millrace.operators.join;
 
 import io.millrace.data.Batch;
 import io.millrace.data.Limits;
+import io.millrace.dataflow.CostNote;
 import io.millrace.dataflow.FullBatches;
 import io.millrace.dataflow.OperatorContext;
 import io.millrace.dataflow.OperatorFactory;
@@ -168,6 +169,11 @@ public final class JoinOperator implements Spillable {
                 .spilling()
                 .emittingResult(isRepeatable && JoinResult.isKept(node.join(), leftType, rightType))
                 .acceptingResults(isRepeatable);
+    }
+
+    /** For another operator of the same node, which has no index for ranges. */
+    public static CostNote.Rule costWithoutRanges(Join node, RowType leftType) {
+        return new JoinCost(node, leftType.getFieldCount(), null)::note;
     }
 
     private static List<int[]> toArrays(List<List<Integer>> keys) {

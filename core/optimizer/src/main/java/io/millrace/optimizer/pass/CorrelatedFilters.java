@@ -13,7 +13,6 @@ import io.millrace.optimizer.logical.AggregateNode;
 import io.millrace.optimizer.logical.Assignment;
 import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.DependentJoinNode;
-import io.millrace.optimizer.logical.Effects;
 import io.millrace.optimizer.logical.Equality;
 import io.millrace.optimizer.logical.FilterNode;
 import io.millrace.optimizer.logical.JoinNode;
@@ -22,6 +21,7 @@ import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.optimizer.logical.ProjectNode;
 import io.millrace.optimizer.logical.TopNNode;
 import io.millrace.optimizer.logical.WindowNode;
+import io.millrace.plan.changelog.Fallibility;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.spec.JoinType;
 import java.util.ArrayList;
@@ -98,11 +98,11 @@ final class CorrelatedFilters {
     }
 
     private boolean isIndependent(LogicalNode node) {
-        return node.expressions().stream().noneMatch(value -> readsAny(value, outer) || Effects.canFail(value));
+        return node.expressions().stream().noneMatch(value -> readsAny(value, outer) || Fallibility.canFail(value));
     }
 
     private static boolean canFail(LogicalNode tree) {
-        return tree.expressions().stream().anyMatch(Effects::canFail)
+        return tree.expressions().stream().anyMatch(Fallibility::canFail)
                 || tree.inputs().stream().anyMatch(CorrelatedFilters::canFail);
     }
 
@@ -110,7 +110,7 @@ final class CorrelatedFilters {
         List<Expression> lifted = new ArrayList<>(conjuncts(input.condition));
         List<Expression> kept = new ArrayList<>();
         for (Expression conjunct : conjuncts(condition)) {
-            (readsAny(conjunct, outer) || (!lifted.isEmpty() && Effects.canFail(conjunct)) ? lifted : kept)
+            (readsAny(conjunct, outer) || (!lifted.isEmpty() && Fallibility.canFail(conjunct)) ? lifted : kept)
                     .add(conjunct);
         }
         return new Lifted(input.node.filter(and(kept)), and(lifted));

@@ -23,6 +23,7 @@ import static io.millrace.optimizer.logical.Scalars.or;
 import io.millrace.optimizer.logical.Effects;
 import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.optimizer.logical.Scalars;
+import io.millrace.plan.changelog.Fallibility;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.Literal;
@@ -151,7 +152,7 @@ final class ExpressionSimplifier {
         List<Expression> common = matching(
                 parts.get(0),
                 part -> parts.stream().allMatch(other -> other.contains(part))
-                        && !Effects.canFail(part)
+                        && !Fallibility.canFail(part)
                         && !context.effects().isVolatile(part));
         return common.isEmpty()
                 ? or(alternatives)

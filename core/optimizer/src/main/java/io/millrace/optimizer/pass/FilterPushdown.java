@@ -36,6 +36,7 @@ import io.millrace.optimizer.logical.TimeWindowNode;
 import io.millrace.optimizer.logical.TopNNode;
 import io.millrace.optimizer.logical.UpsertNode;
 import io.millrace.optimizer.logical.WindowNode;
+import io.millrace.plan.changelog.Fallibility;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.spec.JoinType;
 import java.util.ArrayList;
@@ -57,7 +58,7 @@ public final class FilterPushdown {
     /** @param isLocal whether it is still within the {@code FROM} that it was written for */
     private record Conjunct(Expression test, boolean isLocal) {
         boolean canMeetOtherRows() {
-            return isLocal || !Effects.canFail(test);
+            return isLocal || !Fallibility.canFail(test);
         }
     }
 
@@ -227,7 +228,7 @@ public final class FilterPushdown {
     /** What every matching row of one input satisfies: the filters on the other input's join keys, and its own part of each disjunction. */
     private List<Conjunct> implied(
             List<Conjunct> on, List<Conjunct> ofOther, Set<Integer> otherIds, Set<Integer> ownIds) {
-        Predicate<Expression> isSafe = test -> effects.isImmutable(test) && !Effects.canFail(test);
+        Predicate<Expression> isSafe = test -> effects.isImmutable(test) && !Fallibility.canFail(test);
         Map<Integer, Expression> equal = new HashMap<>();
         for (Equality key : Equality.joinKeys(otherIds, ownIds, conjunction(on))) {
             if (!key.matchesNulls()

@@ -16,6 +16,7 @@ import io.millrace.optimizer.logical.JoinNode;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.optimizer.logical.TemporalJoinNode;
+import io.millrace.plan.changelog.Fallibility;
 import io.millrace.plan.expression.Expression;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +64,7 @@ public final class JoinKeys {
 
     /** A key that can fail stays guarded by the earlier conjuncts on its input. */
     private Expression key(Expression value, LogicalNode input, List<Expression> earlier, List<Assignment> keys) {
-        Expression guard = Effects.canFail(value)
+        Expression guard = Fallibility.canFail(value)
                 ? and(matching(earlier, test -> readsOnly(test, input.ids()) && canPrecompute(test, context)))
                 : TRUE;
         return context.columnFor(

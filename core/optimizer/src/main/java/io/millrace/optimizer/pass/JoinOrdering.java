@@ -9,7 +9,6 @@ import static io.millrace.optimizer.logical.Scalars.readsOnly;
 import static io.millrace.optimizer.logical.Scalars.references;
 
 import io.millrace.optimizer.logical.Column;
-import io.millrace.optimizer.logical.Effects;
 import io.millrace.optimizer.logical.Equality;
 import io.millrace.optimizer.logical.FilterNode;
 import io.millrace.optimizer.logical.JoinNode;
@@ -20,6 +19,7 @@ import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.optimizer.logical.ProjectNode;
 import io.millrace.optimizer.logical.Scalars;
 import io.millrace.optimizer.logical.UpsertNode;
+import io.millrace.plan.changelog.Fallibility;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.spec.JoinType;
 import java.util.ArrayList;
@@ -93,7 +93,7 @@ public final class JoinOrdering {
 
     /** A comparison of times may make an interval join or a window join, which has to come before the regular ones. */
     private static boolean isFreeToMove(Expression test) {
-        return !Effects.canFail(test)
+        return !Fallibility.canFail(test)
                 && !test.type().is(LogicalTypeFamily.TIMESTAMP)
                 && Scalars.children(test).stream().allMatch(JoinOrdering::isFreeToMove);
     }
@@ -118,7 +118,7 @@ public final class JoinOrdering {
         if (isMovable(semi.left())
                 && semi.left() instanceof JoinNode inner
                 && semi.ttlMillis().isEmpty()
-                && !Effects.canFail(semi.condition())) {
+                && !Fallibility.canFail(semi.condition())) {
             Predicate<LogicalNode> suffices = input -> !semi.condition().equals(TRUE)
                     && Equality.between(input.ids(), semi.right().ids(), semi.condition())
                                     .size()
@@ -238,7 +238,7 @@ public final class JoinOrdering {
         Set<Integer> available = Column.ids(concat(left.columns(), right.columns()));
         List<Expression> on = matching(
                 conditions,
-                test -> readsOnly(test, available) && (!Effects.canFail(test) || hasEquality(left, right, test)));
+                test -> readsOnly(test, available) && (!Fallibility.canFail(test) || hasEquality(left, right, test)));
         conditions.removeAll(on);
         return new JoinNode(JoinType.INNER, left, right, and(on));
     }

@@ -20,6 +20,7 @@ import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.optimizer.logical.ProjectNode;
 import io.millrace.optimizer.logical.SharedNode;
 import io.millrace.optimizer.logical.UpsertNode;
+import io.millrace.plan.changelog.Fallibility;
 import io.millrace.plan.expression.Expression;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -75,7 +76,7 @@ public final class SharedResults {
         if (node instanceof SharedNode shared) {
             Expression safe = and(matching(
                     conjuncts(above),
-                    test -> effects.isImmutable(test) && !Effects.canFail(test) && readsOnly(test, shared.ids())));
+                    test -> effects.isImmutable(test) && !Fallibility.canFail(test) && readsOnly(test, shared.ids())));
             wanted.computeIfAbsent(shared.definition(), key -> new ArrayList<>())
                     .add(substitute(safe, Assignment.byId(shared.assignments())));
         }

@@ -19,6 +19,7 @@ import io.millrace.optimizer.logical.Effects;
 import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.plan.AsyncCalc;
 import io.millrace.plan.Calc;
+import io.millrace.plan.changelog.Fallibility;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.ExpressionText;
 import io.millrace.plan.expression.InputReference;
@@ -182,7 +183,7 @@ final class Calcs {
         for (int i = parts.size() - 1; i >= 0; i--) {
             Expression part = parts.get(i);
             parts.set(i, guards && part.type().isNullable() ? check("IS TRUE", part) : part);
-            guards |= Effects.canFail(part);
+            guards |= Fallibility.canFail(part);
         }
         return parts.isEmpty() ? null : and(parts);
     }

@@ -11,7 +11,6 @@ import static io.millrace.optimizer.logical.Scalars.readsOnly;
 
 import io.millrace.optimizer.logical.Assignment;
 import io.millrace.optimizer.logical.Column;
-import io.millrace.optimizer.logical.Effects;
 import io.millrace.optimizer.logical.Equality;
 import io.millrace.optimizer.logical.FilterNode;
 import io.millrace.optimizer.logical.JoinNode;
@@ -22,6 +21,7 @@ import io.millrace.optimizer.logical.PlanningException;
 import io.millrace.optimizer.logical.ProjectNode;
 import io.millrace.optimizer.logical.ScanNode;
 import io.millrace.plan.LookupJoin;
+import io.millrace.plan.changelog.Fallibility;
 import io.millrace.plan.changelog.UniqueKeys;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.Literal;
@@ -68,7 +68,7 @@ final class LookupJoins {
                 map(keys.keySet(), position -> table.columns().get(position).name());
         List<String> primaryKey = scan.source().definition().primaryKey();
         boolean findsOneRow = !primaryKey.isEmpty() && names.containsAll(primaryKey);
-        List<Expression> before = matching(rest, test -> readsOnly(test, left.ids()) && !Effects.canFail(test));
+        List<Expression> before = matching(rest, test -> readsOnly(test, left.ids()) && !Fallibility.canFail(test));
         Expression preFilter = Calcs.condition(and(before), left.columns());
         List<Column> columns = JoinNode.joined(node.type(), left.columns(), right.columns());
         Expression condition = Calcs.condition(and(without(rest, before)), columns);

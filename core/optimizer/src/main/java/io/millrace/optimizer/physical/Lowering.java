@@ -10,7 +10,6 @@ import static io.millrace.optimizer.logical.Scalars.bigint;
 import io.millrace.optimizer.clock.ClockPlacement;
 import io.millrace.optimizer.logical.AggregateNode;
 import io.millrace.optimizer.logical.Column;
-import io.millrace.optimizer.logical.Effects;
 import io.millrace.optimizer.logical.ExpandNode;
 import io.millrace.optimizer.logical.FilterNode;
 import io.millrace.optimizer.logical.InsertNode;
@@ -44,6 +43,7 @@ import io.millrace.plan.Recursion;
 import io.millrace.plan.Union;
 import io.millrace.plan.Values;
 import io.millrace.plan.WorkingTable;
+import io.millrace.plan.changelog.Fallibility;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.Literal;
 import java.util.EnumMap;
@@ -187,7 +187,7 @@ public final class Lowering {
         Expression condition = filter.condition();
         if (filter.input() instanceof UpsertNode upsert
                 && context.effects().isImmutable(condition)
-                && !Effects.canFail(condition)) {
+                && !Fallibility.canFail(condition)) {
             return new Scans(this).normalize(upsert, condition);
         }
         RowStream input = filter.input() instanceof ScanNode scan

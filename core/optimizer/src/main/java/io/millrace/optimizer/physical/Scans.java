@@ -12,7 +12,6 @@ import static io.millrace.optimizer.logical.Scalars.readsOnly;
 
 import io.millrace.optimizer.logical.Assignment;
 import io.millrace.optimizer.logical.Column;
-import io.millrace.optimizer.logical.Effects;
 import io.millrace.optimizer.logical.Keys;
 import io.millrace.optimizer.logical.ProjectNode;
 import io.millrace.optimizer.logical.ScanNode;
@@ -21,6 +20,7 @@ import io.millrace.optimizer.logical.WatermarkNode;
 import io.millrace.plan.ChangelogNormalize;
 import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.WatermarkAssigner;
+import io.millrace.plan.changelog.Fallibility;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.ExpressionText;
 import io.millrace.plan.expression.FilterExpressions;
@@ -129,7 +129,7 @@ final class Scans {
         return switch (operator(test)) {
             case "AND", "OR", "NOT" -> children(test).stream().allMatch(Scans::isSimple);
             case "=", "<>", "<", "<=", ">", ">=", "IS NULL", "IS NOT NULL", "LIKE" ->
-                !Effects.canFail(test)
+                !Fallibility.canFail(test)
                         && children(test).stream()
                                 .allMatch(operand -> operand instanceof InputReference || operand instanceof Literal);
             default -> false;

@@ -1,7 +1,11 @@
 package io.millrace.plan.expression;
 
 import java.util.BitSet;
+import java.util.Collection;
+import java.util.List;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
+import org.apache.flink.table.types.logical.RowType;
 
 /** The input columns that expressions refer to. */
 public final class InputColumns {
@@ -25,6 +29,27 @@ public final class InputColumns {
         return expression instanceof InputReference reference
                 ? new InputReference(newPosition.applyAsInt(reference.index()), reference.type())
                 : expression.mapChildren(child -> moved(child, newPosition));
+    }
+
+    /** The expression with each column replaced by its value. */
+    public static Expression replaced(Expression expression, List<Expression> values) {
+        return expression instanceof InputReference reference
+                ? values.get(reference.index())
+                : expression.mapChildren(child -> replaced(child, values));
+    }
+
+    /** The columns that any of some expressions refers to. */
+    public static BitSet of(Collection<Expression> expressions) {
+        BitSet columns = new BitSet();
+        expressions.forEach(expression -> add(expression, columns));
+        return columns;
+    }
+
+    /** A reference to each column of a type. */
+    public static List<Expression> all(RowType type) {
+        return IntStream.range(0, type.getFieldCount())
+                .<Expression>mapToObj(column -> new InputReference(column, type.getTypeAt(column)))
+                .toList();
     }
 
     private static boolean isConstant(Expression expression) {

@@ -12,11 +12,11 @@ import static io.millrace.optimizer.logical.Scalars.nullOf;
 import static io.millrace.optimizer.logical.Scalars.readsAny;
 
 import io.millrace.optimizer.logical.DependentJoinNode;
-import io.millrace.optimizer.logical.Effects;
 import io.millrace.optimizer.logical.FilterNode;
 import io.millrace.optimizer.logical.JoinNode;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.Scalars;
+import io.millrace.plan.changelog.Fallibility;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ final class Guards {
     static List<Expression> fallibleParts(Rows.Subquery subquery) {
         List<Expression> parts = new ArrayList<>(subquery instanceof Rows.Any any ? List.of(any.test()) : List.of());
         addCorrelated(subquery.query(), subquery.query().outerIds(), parts);
-        return matching(parts, Effects::canFail);
+        return matching(parts, Fallibility::canFail);
     }
 
     private static void addCorrelated(LogicalNode node, Set<Integer> outer, List<Expression> parts) {
@@ -71,7 +71,7 @@ final class Guards {
             return given;
         }
         LogicalNode node = given.mapInputs(input -> guarded(input, outer, guard));
-        if (node.expressions().stream().noneMatch(Effects::canFail)) {
+        if (node.expressions().stream().noneMatch(Fallibility::canFail)) {
             return node;
         } else if (node instanceof FilterNode || node instanceof JoinNode || node instanceof DependentJoinNode) {
             return node.rewrite(condition -> and(guard, condition));
@@ -81,7 +81,7 @@ final class Guards {
 
     /** Only the operands of the outer row change, so that an equality remains the key of a join. */
     private static Expression guardedTest(Expression test, Set<Integer> inner, Expression guard) {
-        if (!Effects.canFail(test)) {
+        if (!Fallibility.canFail(test)) {
             return test;
         } else if (!readsAny(test, inner)) {
             return ifElse(guard, test, nullOf(test.type()));

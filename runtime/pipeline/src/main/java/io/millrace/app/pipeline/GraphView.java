@@ -29,6 +29,7 @@ final class GraphView {
     private static final Set<String> ON_EDGES = Set.of(
             "Calc",
             "Constraint",
+            "TableChanges",
             "WatermarkAssigner",
             "LocalWindowAggregate",
             "LocalGroupAggregate",

@@ -91,7 +91,7 @@ final class NodeLabels {
             String window = window(description);
             return "top " + find(RANK_END, description, "N") + by(description, columnName)
                     + (window.isEmpty() ? "" : ", " + window);
-        } else if (name.equals("Join")) {
+        } else if (name.equals("Join") || name.equals("SharedJoin")) {
             return "join on " + columnName.apply(find(JOIN_KEY, description, "condition"));
         }
         String word = WORDS.getOrDefault(name, name.toLowerCase(Locale.ROOT));

@@ -22,7 +22,6 @@ import io.millrace.planner.text.SqlWarning;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -202,7 +201,7 @@ public final class PipelineStarter {
     }
 
     Graph link(PlannedScript script, UnaryOperator<Connectors> replacing) {
-        return ScriptGraphs.link(script, Map.of(), replacing.apply(connectors.get()), userClasses);
+        return ScriptGraphs.link(script, ScriptGraphs.IN_PROCESS, replacing.apply(connectors.get()), userClasses);
     }
 
     /** Follows the state that another process keeps in a folder. */
@@ -228,6 +227,6 @@ public final class PipelineStarter {
     }
 
     private GraphCompiler prepare(PlannedScript script, Plan plan, FunctionClasses functions) {
-        return ScriptGraphs.prepare(script, Map.of(), plan, functions, connectors.get());
+        return ScriptGraphs.prepare(script, ScriptGraphs.IN_PROCESS, plan, functions, connectors.get());
     }
 }

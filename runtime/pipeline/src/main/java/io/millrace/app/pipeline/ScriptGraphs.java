@@ -21,6 +21,9 @@ import org.apache.flink.util.TimeUtils;
 
 /** Compiles planned scripts for the native engine. A job brings this class to its cluster, so it must not depend on the server. */
 public final class ScriptGraphs {
+    /** The defaults of a graph that runs in this process, and not in a job. */
+    static final Map<String, String> IN_PROCESS = Map.of(GraphCompiler.SHARES_TABLES.key(), "true");
+
     private ScriptGraphs() {}
 
     /** Millrace's connectors, and those that a class loader finds. */
@@ -84,6 +87,9 @@ public final class ScriptGraphs {
         boolean totalsAtOnce = script.sinks().stream().allMatch(table -> table.isServed() && !table.raisesAlerts());
         // As text: Flink runs a YAML emitter for any other value whenever the settings are copied.
         settings.setString(GraphCompiler.TOTALS_AT_ONCE.key(), String.valueOf(totalsAtOnce));
+        if (!totalsAtOnce || script.sinks().isEmpty()) {
+            settings.removeConfig(GraphCompiler.SHARES_TABLES);
+        }
         return settings;
     }
 

@@ -7,9 +7,9 @@ import static io.millrace.optimizer.logical.Scalars.conjuncts;
 import static io.millrace.optimizer.logical.Scalars.readsOnly;
 import static io.millrace.optimizer.logical.Scalars.substitute;
 
-import io.millrace.optimizer.logical.Effects;
 import io.millrace.optimizer.logical.Equality;
 import io.millrace.optimizer.logical.Scalars;
+import io.millrace.plan.changelog.Fallibility;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputReference;
 import java.util.HashSet;
@@ -88,7 +88,7 @@ record Demand(
         return conditions.stream()
                 .flatMap(condition -> Equality.of(Set.of(register), outer, condition).stream())
                 .filter(each -> ScanColumns.withoutCasts(each.left()) instanceof InputReference
-                        && !Effects.canFail(each.conjunct()))
+                        && !Fallibility.canFail(each.conjunct()))
                 .map(Equality::conjunct)
                 .findFirst();
     }

@@ -4,9 +4,9 @@ import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Scalars.operand;
 import static io.millrace.sql.plan.Representation.cast;
 
-import io.millrace.optimizer.logical.Effects;
 import io.millrace.optimizer.logical.Lists;
 import io.millrace.optimizer.logical.Scalars;
+import io.millrace.plan.changelog.Fallibility;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FieldAccess;
@@ -72,7 +72,7 @@ final class ScalarPrinter {
         boolean needsGuard = false;
         for (Expression part : parts) {
             String sql = print(part);
-            boolean isFree = guarded.isEmpty() || !Effects.canFail(part);
+            boolean isFree = guarded.isEmpty() || !Fallibility.canFail(part);
             if (isFree) {
                 free.add(sql);
             }
@@ -168,7 +168,7 @@ final class ScalarPrinter {
     /** An operand that can fail is evaluated only if those before it have not decided. */
     private static String connected(Call call, List<String> operands) {
         String name = Scalars.operator(call);
-        if (call.operands().stream().skip(1).noneMatch(Effects::canFail)) {
+        if (call.operands().stream().skip(1).noneMatch(Fallibility::canFail)) {
             return infix(name, operands);
         }
         boolean decisive = name.equals("OR");

@@ -1,0 +1,256 @@
+package io.millrace.engine.table;
+
+import io.millrace.base.Job;
+import io.millrace.base.Scheduler;
+import io.millrace.dataflow.ChangedInputException;
+import io.millrace.dataflow.InitialRead;
+import io.millrace.dataflow.PolledReader;
+import io.millrace.dataflow.Source;
+import io.millrace.dataflow.SourceBatch;
+import io.millrace.dataflow.TableLog;
+import io.millrace.spill.MemoryBudget;
+import io.millrace.table.SharedTable;
+import io.millrace.table.TableCursor;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The job that reads a table's log into its {@link SharedTable}, for as long as any cursor of the process is attached to that. */
+final class TableFollower implements PolledReader.Output {
+    /** Steps of maintenance for each poll, so that a compaction overtakes a busy log. */
+    private static final int STEPS_PER_POLL = 8;
+
+    /** Guards itself and {@link #users}. */
+    private static final List<TableFollower> ALL = new ArrayList<>();
+
+    private final Object identity;
+    private final TableLog log;
+    private final Function<SourceBatch, List<SourceBatch>> withoutSkipped;
+    private final SharedTable table;
+    private final Source source;
+    private final MemoryBudget.Account account;
+    private final Job job;
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final RecentTimes times = new RecentTimes();
+    private int users;
+    private volatile boolean isReleased;
+    private volatile boolean hasCaughtUp;
+    private volatile @Nullable Throwable failure;
+
+    // The job's own.
+    private @Nullable PolledReader reader;
+
+    /**
+     * What a follower is made for.
+     *
+     * @param name of the table, for people
+     * @param skips tells apart the pipelines that leave out other events
+     */
+    record Request(
+            String name,
+            TableLog log,
+            Object skips,
+            Function<SourceBatch, List<SourceBatch>> withoutSkipped,
+            Path directory) {
+        Object identity() {
+            return List.of(log.identity(), skips);
+        }
+    }
+
+    private TableFollower(Request request) {
+        this.identity = request.identity();
+        this.log = request.log;
+        this.withoutSkipped = request.withoutSkipped;
+        this.source = log.open();
+        this.table = new SharedTable(log.type(), log.key(), request.directory, this::wake);
+        this.account = MemoryBudget.ofProcess()
+                .open(new MemoryBudget.Owner(MemoryBudget.Kind.TABLE, request.name, "shared rows"), () -> {});
+        this.job = Scheduler.EPOCHS.add("table " + request.name, this::step).withBacklogIf(() -> !hasCaughtUp);
+    }
+
+    /** Attaches a cursor to a table that has what it needs, or else to a new one. The caller has to {@link #release} it. */
+    static TableFollower attach(TableCursor cursor, Request request) {
+        synchronized (ALL) {
+            for (TableFollower follower : ALL) {
+                if (follower.identity.equals(request.identity())
+                        && cursor.tryAttach(follower.table, request.log.logId())) {
+                    follower.users++;
+                    return follower;
+                }
+            }
+            TableFollower follower = new TableFollower(request);
+            if (!cursor.tryAttach(follower.table, request.log.logId())) {
+                throw new IllegalStateException("table " + request.name + " lacks a column of its own reader");
+            }
+            follower.users++;
+            ALL.add(follower);
+            follower.job.wakeInParallel();
+            return follower;
+        }
+    }
+
+    void release() {
+        synchronized (ALL) {
+            if (--users > 0) {
+                return;
+            }
+            ALL.remove(this);
+        }
+        isReleased = true;
+        source.close();
+        job.interrupt();
+        job.wakeInParallel();
+    }
+
+    private long step() {
+        try {
+            if (!isReleased) {
+                return follow();
+            }
+        } catch (Throwable e) {
+            failure = e;
+            synchronized (ALL) {
+                ALL.remove(this);
+            }
+        }
+        job.close();
+        var unused = Thread.interrupted(); // it was meant for the poll, and would keep the file from being truncated
+        table.close();
+        account.close();
+        if (reader != null) {
+            reader.endPolling();
+        }
+        source.close();
+        listeners.forEach(Runnable::run);
+        return Scheduler.NEVER;
+    }
+
+    private long follow() throws Exception {
+        long endBefore = table.end();
+        long millis = reader().poll(this);
+        if (millis == PolledReader.ENDED) {
+            throw replaced();
+        }
+        boolean catchesUp = !hasCaughtUp && source.initialRead() == InitialRead.COMPLETE;
+        hasCaughtUp = hasCaughtUp || catchesUp;
+        if (catchesUp || table.end() != endBefore) {
+            listeners.forEach(Runnable::run);
+        }
+        boolean isMaintaining = true;
+        for (int step = 0; step < STEPS_PER_POLL && isMaintaining; step++) {
+            isMaintaining = table.maintain();
+        }
+        account.report(0, 0, table.diskBytes());
+        return isMaintaining ? 0 : Math.min(Scheduler.afterMillis(millis), Scheduler.whenIdle());
+    }
+
+    private PolledReader reader() throws Exception {
+        PolledReader own =
+                reader == null ? (PolledReader) source.createReaders(Map.of()).get(0) : reader;
+        reader = own;
+        return own;
+    }
+
+    private ChangedInputException replaced() {
+        return new ChangedInputException(
+                "the log of " + job.name() + " was truncated, replaced, or given further partitions");
+    }
+
+    @Override
+    public void open(Collection<String> splits) {
+        if (!splits.stream().allMatch(log.split()::equals)) {
+            throw replaced();
+        }
+    }
+
+    @Override
+    public void emit(SourceBatch batch) {
+        if (batch.from() < table.end() || !log.logId().equals(source.logId(batch.split()))) {
+            throw replaced();
+        }
+        for (SourceBatch part : withoutSkipped.apply(batch)) {
+            log.changes(part).forEach(table::append);
+        }
+        times.add(batch);
+        table.advanceTo(batch.to());
+    }
+
+    @Override
+    public void lost(String split, String reason) {
+        throw new ChangedInputException(reason);
+    }
+
+    @Override
+    public void finish(String split) {
+        throw replaced();
+    }
+
+    @Override
+    public boolean wantsRowPositions() {
+        return true;
+    }
+
+    @Override
+    public void wake() {
+        job.wake();
+    }
+
+    @Override
+    public boolean hasRoom() {
+        return true;
+    }
+
+    @Override
+    public boolean isAwaited() {
+        return false;
+    }
+
+    @Override
+    public boolean isPaced() {
+        return false;
+    }
+
+    @Override
+    public boolean defers(long unreadEvents) {
+        return false;
+    }
+
+    /** They are run when the table has grown, has caught up, or has failed, and must not block. */
+    List<Runnable> listeners() {
+        return listeners;
+    }
+
+    TableLog log() {
+        return log;
+    }
+
+    /** Only for its status. */
+    Source source() {
+        return source;
+    }
+
+    RecentTimes times() {
+        return times;
+    }
+
+    /** The table has the events before this offset. */
+    long end() {
+        return table.end();
+    }
+
+    /** Whether it has read all that the log had at its start. */
+    boolean hasCaughtUp() {
+        return hasCaughtUp;
+    }
+
+    /** Null while it works. */
+    @Nullable
+    Throwable failure() {
+        return failure;
+    }
+}
