@@ -803,3 +803,56 @@ date_part((ARRAY['timezone', 'hour', 'epoch'])[k], tz)
 date_part((ARRAY['day', 'second', 'epoch'])[k], span::interval)
 date_part(u, d)
 k OPERATOR(pg_catalog.*) l + 1
+
+-- The fields of an interval
+(span::interval * 1.2345 + '1 year 5 mons 3 days')::interval year::text
+(span::interval * 1.2345 + '1 year 5 mons 3 days')::interval month::text
+(span::interval * 1.2345 + '1 year 5 mons 3 days')::interval day::text
+(span::interval * 1.2345 + '1 year 5 mons 3 days')::interval hour::text
+(span::interval * 1.2345 + '1 year 5 mons 3 days')::interval minute::text
+(span::interval * 1.2345 + '1 year 5 mons 3 days')::interval second::text
+(span::interval * 1.2345 + '1 year 5 mons 3 days')::interval second(1)::text
+(span::interval * 1.2345 + '1 year 5 mons 3 days')::interval year to month::text
+(span::interval * 1.2345 + '1 year 5 mons 3 days')::interval day to hour::text
+(span::interval * 1.2345 + '1 year 5 mons 3 days')::interval day to minute::text
+(span::interval * 1.2345 + '1 year 5 mons 3 days')::interval day to second::text
+(span::interval * 1.2345 + '1 year 5 mons 3 days')::interval day to second(0)::text
+(span::interval * 1.2345 + '1 year 5 mons 3 days')::interval hour to minute::text
+(span::interval * 1.2345 + '1 year 5 mons 3 days')::interval hour to second(2)::text
+(span::interval * 1.2345 + '1 year 5 mons 3 days')::interval minute to second::text
+(interval '7.56' year)::text
+(interval '7.56' month)::text
+(interval '7.56' day)::text
+(interval '7.56' hour)::text
+(interval '7.56' minute)::text
+(interval '7.56' second)::text
+(interval '7.56' second(1))::text
+(interval '7.56' year to month)::text
+(interval '7.56' day to hour)::text
+(interval '7.56' day to minute)::text
+(interval '7.56' day to second)::text
+(interval '7.56' day to second(0))::text
+(interval '7.56' hour to minute)::text
+(interval '7.56' hour to second(2))::text
+(interval '7.56' minute to second)::text
+date '1995-01-31' + k + '3 mons'::interval month
+date '1995-01-31' + k + '1 year'::interval year
+date '1995-01-31' + k - '90 days'::interval day
+'1-2'::interval year to month::text
+(interval '-1-2' year)::text
+'1-2 3 4:05:06'::interval::text
+(interval '1 2' day to hour)::text
+(interval '-1 2:03' day to minute)::text
+(interval '1:30' minute to second)::text
+(interval '1 1:30' minute to second)::text
+(interval '1:30' hour to second)::text
+(interval '1:30.5' hour to second)::text
+(interval '1 day 2' hour)::text
+(interval(1) '-1.25')::text
+CAST(span AS interval(0))::text
+k::text::interval day::text
+'5'::text::interval day::text
+ARRAY['1', NULL, '2 days 3 hours']::interval day[]::text
+'{1, NULL, 2 days 3 hours}'::interval day[]::text
+ARRAY[span::interval, NULL]::interval[]::interval hour[]::text
+ARRAY[]::interval day[]::text

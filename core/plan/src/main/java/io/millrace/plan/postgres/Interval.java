@@ -7,10 +7,13 @@ import static io.millrace.plan.postgres.DateKernels.SECOND;
 
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,48 +23,85 @@ public record Interval(int months, int days, long micros) {
 
     private static final Interval ZERO = new Interval(0, 0, 0);
     private static final String NUMBER = "(?:\\d+(?:\\.\\d*)?|\\.\\d+)";
-    private static final Pattern PART = Pattern.compile(
-            "\\s*([+-]?)\\s*(?:(\\d+):(\\d\\d?)(?::(\\d\\d?(?:\\.\\d+)?))?|(" + NUMBER + ")\\s*([a-z]*)),?");
+    private static final Pattern PART =
+            Pattern.compile("\\s*([+-]?)\\s*(?:(\\d+):(\\d\\d?(?:\\.\\d+)?)(?::(\\d\\d?(?:\\.\\d+)?))?|(\\d+)-(\\d+)|("
+                    + NUMBER + ")\\s*([a-z]*)),?");
     private static final Pattern ISO_PART = Pattern.compile("(-?" + NUMBER + ")([ymwdhs])");
 
     public static Interval parse(String text) {
+        return parse(text, List.of());
+    }
+
+    /** @param fields those of the type, such as {@code day} and {@code hour}. They give the units that the text lacks, and drop nothing. */
+    public static Interval parse(String text, List<String> fields) {
         String rest = text.strip().toLowerCase(Locale.ROOT);
         if (rest.startsWith("p")) {
             return parseIso(rest, text);
         }
         boolean isAgo = rest.endsWith(" ago");
         rest = rest.substring(rest.startsWith("@") ? 1 : 0, rest.length() - (isAgo ? " ago".length() : 0));
-        Matcher part = PART.matcher(rest);
-        Set<String> units = new HashSet<>();
-        Interval sum = ZERO;
+        Matcher matcher = PART.matcher(rest);
+        List<MatchResult> parts = new ArrayList<>();
         int at = 0;
         do {
-            if (!part.region(at, rest.length()).lookingAt()) {
+            if (!matcher.region(at, rest.length()).lookingAt()) {
                 throw ConversionKernels.invalid("interval", text);
             }
-            at = part.end();
-            String unit = part.group(2) != null ? "hour" : TimeUnits.canonical(part.group(6));
-            if (unit.isEmpty()) {
-                // A bare number counts days before a time, and seconds at the end. 1-2 is another notation.
-                unit = rest.substring(at).matches("\\s*[+-]?\\d+:.*") ? "day" : at == rest.length() ? "second" : "";
+            parts.add(matcher.toMatchResult());
+            at = matcher.end();
+        } while (at < rest.length());
+        Interval sum = sum(parts, fields, text);
+        return isAgo ? sum.negated() : sum;
+    }
+
+    /** From the right, since a bare number counts the last field at the end, and days before hours. */
+    private static Interval sum(List<MatchResult> parts, List<String> fields, String text) {
+        String bareUnit = fields.isEmpty() ? "second" : fields.get(fields.size() - 1);
+        Set<String> units = new HashSet<>();
+        Interval sum = ZERO;
+        for (int i = parts.size() - 1; i >= 0; i--) {
+            MatchResult part = parts.get(i);
+            String unit;
+            Interval next;
+            if (part.group(2) != null) {
+                unit = "hour";
+                next = clock(part, fields.equals(List.of("minute", "second")), text);
+            } else if (part.group(5) != null) {
+                unit = "month";
+                next = yearsAndMonths(new BigDecimal(part.group(5)), new BigDecimal(part.group(6)), text);
+            } else {
+                unit = part.group(8).isEmpty() ? bareUnit : TimeUnits.canonical(part.group(8));
+                next = of(new BigDecimal(part.group(7)), unit, text);
             }
-            Interval next = part.group(2) != null ? clock(part, text) : of(new BigDecimal(part.group(5)), unit, text);
             if (!units.add(unit) || (part.group(2) != null && !(units.add("minute") && units.add("second")))) {
                 throw ConversionKernels.invalid("interval", text);
             }
             sum = sum.plus(part.group(1).equals("-") ? next.negated() : next);
-        } while (at < rest.length());
-        return isAgo ? sum.negated() : sum;
+            bareUnit = unit.equals("hour") ? "day" : unit;
+        }
+        return sum;
     }
 
-    private static Interval clock(Matcher part, String text) {
-        int minutes = Integer.parseInt(part.group(3));
-        double seconds = part.group(4) == null ? 0 : Double.parseDouble(part.group(4));
-        if (minutes > 59 || seconds >= 61) {
+    /** The standard's {@code 1-2}. */
+    private static Interval yearsAndMonths(BigDecimal years, BigDecimal months, String text) {
+        if (months.compareTo(BigDecimal.valueOf(12)) >= 0) {
             throw ConversionKernels.invalid("interval", text);
         }
-        return of(new BigDecimal(part.group(2)), "hour", text)
-                .plus(new Interval(0, 0, minutes * MINUTE + (long) Math.rint(seconds * SECOND)));
+        return of(years, "year", text).plus(of(months, "month", text));
+    }
+
+    /** Two numbers are hours and minutes, unless the second has a fraction or the type says otherwise. */
+    private static Interval clock(MatchResult part, boolean isMinuteToSecond, String text) {
+        boolean lacksHours =
+                part.group(4) == null && (isMinuteToSecond || part.group(3).contains("."));
+        double minutes = Double.parseDouble(part.group(lacksHours ? 2 : 3));
+        String secondsText = part.group(lacksHours ? 3 : 4);
+        double seconds = secondsText == null ? 0 : Double.parseDouble(secondsText);
+        if (minutes > 59 || minutes % 1 != 0 || seconds >= 61) {
+            throw ConversionKernels.invalid("interval", text);
+        }
+        return (lacksHours ? ZERO : of(new BigDecimal(part.group(2)), "hour", text))
+                .plus(new Interval(0, 0, Math.round(minutes) * MINUTE + (long) Math.rint(seconds * SECOND)));
     }
 
     private static Interval parseIso(String lower, String text) {

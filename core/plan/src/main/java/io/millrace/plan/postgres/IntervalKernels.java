@@ -6,8 +6,12 @@ import static io.millrace.plan.postgres.DateKernels.MINUTE;
 import static io.millrace.plan.postgres.DateKernels.SECOND;
 import static io.millrace.plan.postgres.Interval.DAYS_PER_MONTH;
 
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.time.LocalDate;
 import java.util.HexFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Functions of intervals, which are the text of an {@link Interval}. */
 public final class IntervalKernels {
@@ -167,6 +171,23 @@ public final class IntervalKernels {
             case "millennium" -> years / 1000;
             default -> throw TimeUnits.unsupported(field);
         };
+    }
+
+    /** Drops the fields after the last one, and rounds the seconds to so many digits, away from zero. */
+    public static String restrictedInterval(String text, String lastField, int digits) {
+        if (!lastField.equals("second")) {
+            return intervalTrunc(lastField, text);
+        }
+        Interval interval = Interval.parse(text);
+        BigDecimal micros = BigDecimal.valueOf(interval.micros()).setScale(digits - 6, RoundingMode.HALF_UP);
+        return intervalOf(interval.months(), interval.days(), micros.longValueExact());
+    }
+
+    public static List<@Nullable String> restrictedIntervals(
+            List<@Nullable String> texts, String lastField, int digits) {
+        return texts.stream()
+                .<@Nullable String>map(text -> text == null ? null : restrictedInterval(text, lastField, digits))
+                .toList();
     }
 
     public static String intervalTrunc(String unit, String text) {

@@ -276,7 +276,7 @@ final class ExpressionBinder {
                 && cast.type().name().equals("array")) {
             TypeName element = cast.type().parts().get(0);
             return array.children().isEmpty()
-                    ? Literals.of(List.of(), casts.type(cast.type()))
+                    ? Literals.of(List.of(), casts.resultType(cast.type()))
                     : casts.array(array.children().stream()
                             .map(this::bind)
                             .map(each -> casts.explicit(each, each.kind() == Kind.ARRAY ? cast.type() : element))

@@ -22,11 +22,10 @@ final class OperandParser {
             "current_role",
             "current_schema",
             "current_catalog");
-    private static final Set<String> UNITS = Set.of("year", "month", "day", "hour", "minute", "second");
 
     /** Those whose names can have several words or a precision before the string of a literal. */
-    private static final Set<String> LONG_TYPES =
-            Set.of("timestamp", "time", "timestamptz", "double", "character", "numeric", "decimal", "varchar");
+    private static final Set<String> LONG_TYPES = Set.of(
+            "timestamp", "time", "timestamptz", "double", "character", "numeric", "decimal", "varchar", "interval");
 
     private final Tokens in;
     private final ExpressionParser expressions;
@@ -179,37 +178,29 @@ final class OperandParser {
         int position = in.position();
         boolean isCall = in.peek(1).is("(") && !in.peek(2).isNumber();
         TypeName type = isCall || in.peek(1).is("[") ? null : TypeName.parse(in);
-        if (type == null || in.peek().kind() != Token.Kind.STRING) {
+        if (type == null || !type.fieldNames().isEmpty() || in.peek().kind() != Token.Kind.STRING) {
             in.rewind(position);
             return null;
         }
         Token string = in.take();
-        String text = type.name().equals("interval") ? withUnit(string) : string.value();
-        return new Expr.Cast(in.since(first.at()), new Expr.Literal(string.at(), text, true), type);
+        if (type.name().equals("interval")) {
+            refusePluralField(string);
+            type = type.withFields(in); // the standard's INTERVAL '5' MINUTE
+        }
+        return new Expr.Cast(in.since(first.at()), new Expr.Literal(string.at(), string.value(), true), type);
     }
 
-    /** The standard's {@code INTERVAL '5' MINUTE}. */
-    private String withUnit(Token string) {
+    private void refusePluralField(Token string) {
         String next = in.peek().text();
         if (in.peek().kind() == Token.Kind.WORD
                 && next.endsWith("s")
-                && UNITS.contains(next.substring(0, next.length() - 1))) {
+                && TypeName.INTERVAL_FIELDS.containsKey(next.substring(0, next.length() - 1))) {
             throw in.peek()
                     .at()
                     .error(
                             "PostgreSQL reads '" + next + "' as a column name here, and the interval as seconds",
                             "Write INTERVAL '" + string.value() + " " + next + "'.");
-        } else if (UNITS.stream().noneMatch(in::is)) {
-            return string.value();
         }
-        String unit = in.take().text();
-        if (in.isAny("to", "(")
-                || !string.value().strip().matches(unit.equals("second") ? "[+-]?\\d+(\\.\\d+)?" : "[+-]?\\d+")) {
-            throw in.since(string.at())
-                    .unsupported(
-                            "This form of an interval", "Put the units inside the quotes: INTERVAL '1 day 2 hours'.");
-        }
-        return string.value() + " " + unit;
     }
 
     private Expr nameOrCall() {

@@ -6,12 +6,14 @@ import io.millrace.planner.postgres.lexer.Span;
 import io.millrace.planner.postgres.lexer.Token;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A type as it is written.
  *
  * @param name PostgreSQL's internal name for the types that have several, such as {@code int4}; {@code array} for an array
  * @param parts the element of an array, the key and value of a map, or the fields of a struct
+ * @param fieldNames those of a struct, or those that an interval is restricted to, such as {@code day} and {@code second}
  * @param collation that of a column or a domain; empty if none is written
  */
 public record TypeName(
@@ -21,6 +23,15 @@ public record TypeName(
         List<TypeName> parts,
         List<String> fieldNames,
         String collation) {
+    /** The fields that can restrict an interval, each with those that can follow it after {@code TO}. */
+    static final Map<String, List<String>> INTERVAL_FIELDS = Map.of(
+            "year", List.of("month"),
+            "month", List.of(),
+            "day", List.of("hour", "minute", "second"),
+            "hour", List.of("minute", "second"),
+            "minute", List.of("second"),
+            "second", List.of());
+
     public TypeName(Span at, String name, List<Integer> modifiers, List<TypeName> parts, List<String> fieldNames) {
         this(at, name, modifiers, parts, fieldNames, "");
     }
@@ -30,6 +41,36 @@ public record TypeName(
         return in.accept("collate")
                 ? new TypeName(in.since(at), name, modifiers, parts, fieldNames, collation(in))
                 : this;
+    }
+
+    /** The element of an array; any other type itself. */
+    public TypeName scalar() {
+        return name.equals("array") ? parts.get(0) : this;
+    }
+
+    /** Whether it is an interval with fields or a precision. */
+    public boolean isRestrictedInterval() {
+        return name.equals("interval") && !(fieldNames.isEmpty() && modifiers.isEmpty());
+    }
+
+    /** An interval with the fields that are written next, as in {@code DAY TO SECOND(3)}. Any other type stays. */
+    TypeName withFields(Tokens in) {
+        if (!name.equals("interval")
+                || isRestrictedInterval()
+                || INTERVAL_FIELDS.keySet().stream().noneMatch(in::is)) {
+            return this;
+        }
+        List<String> fields = new ArrayList<>(List.of(in.take().text()));
+        List<String> ends = INTERVAL_FIELDS.getOrDefault(fields.get(0), List.of());
+        if (!ends.isEmpty() && in.accept("to")) {
+            if (ends.stream().noneMatch(in::is)) {
+                throw in.unexpected("'" + String.join("' or '", ends) + "'");
+            }
+            fields.add(in.take().text());
+        }
+        List<Integer> precision =
+                fields.contains("second") && in.is("(") ? List.of(in.inParentheses(in::integer)) : List.of();
+        return new TypeName(in.since(at), name, precision, List.of(), List.copyOf(fields));
     }
 
     /** The name after {@code COLLATE}. */
@@ -87,7 +128,7 @@ public record TypeName(
         } else if ((name.equals("time") || name.equals("timestamp")) && !in.accept("without", "time", "zone")) {
             name += in.accept("with", "time", "zone") ? "tz" : "";
         }
-        return new TypeName(in.since(start), name, modifiers, List.of(), List.of());
+        return new TypeName(in.since(start), name, modifiers, List.of(), List.of()).withFields(in);
     }
 
     private static TypeName struct(Tokens in) {

@@ -89,6 +89,7 @@ final class BuiltInTypes {
                         && each.code().equals(name.name().equals("varchar") ? "text" : name.name()))
                 .findFirst()
                 .orElseThrow(() -> name.at().unsupported("The type '" + name.name() + "'", hintForType(name.name())));
+        require(name.fieldNames().isEmpty(), name, "Write interval without fields. Only a cast can have them.");
         return modifiers.isEmpty() ? Type.of(kind) : modified(kind, name);
     }
 

@@ -107,6 +107,14 @@ public final class Casts {
                 .orElseGet(() -> types.resolve(name));
     }
 
+    /** The type of the result of a cast. Unlike a column's type, it can restrict an interval. */
+    public Type resultType(TypeName name) {
+        if (name.scalar().isRestrictedInterval()) {
+            return name.name().equals("array") ? Type.INTERVAL.array() : Type.INTERVAL;
+        }
+        return type(name);
+    }
+
     /** The name of a type for the kernels that read or order its values. */
     public Value code(Type type) {
         return Literals.text(types.code(type));
@@ -194,6 +202,9 @@ public final class Casts {
     }
 
     public Value explicit(Value value, TypeName name) {
+        if (name.scalar().isRestrictedInterval()) {
+            return TimeOperators.restricted(this, value, name);
+        }
         Type type = type(name);
         TypeName base = types.withoutDomains(name);
         TypeName scalar =

@@ -8,6 +8,7 @@ import io.millrace.plan.postgres.Interval;
 import io.millrace.plan.postgres.TimeUnits;
 import io.millrace.plan.type.Kind;
 import io.millrace.plan.type.Type;
+import io.millrace.planner.postgres.syntax.TypeName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -114,6 +115,26 @@ public final class TimeOperators {
                 casts,
                 arguments.get(2),
                 kernel("intervalMultiply", Type.INTERVAL, one, casts.to(arguments.get(1), Kind.FLOAT8)));
+    }
+
+    /** A cast to an interval with fields or a precision, or to an array of them. Only in a literal do the fields also give the units. */
+    static Value restricted(Casts casts, Value value, TypeName name) {
+        Type type = casts.resultType(name);
+        boolean isArray = type.kind() == Kind.ARRAY;
+        TypeName element = name.scalar();
+        List<String> fields = element.fieldNames();
+        Value interval = !isArray && value.kind() == Kind.UNKNOWN && value.value() instanceof String text
+                ? Literals.of(Interval.parse(text, fields).toString(), type)
+                : casts.to(value, type);
+        return kernel(
+                isArray ? "restrictedIntervals" : "restrictedInterval",
+                type,
+                interval,
+                Literals.text(fields.isEmpty() ? "second" : fields.get(fields.size() - 1)),
+                Literals.integer(
+                        element.modifiers().isEmpty()
+                                ? 6
+                                : Math.min(6, element.modifiers().get(0))));
     }
 
     public static @Nullable Interval constant(Value interval) {
