@@ -1,6 +1,5 @@
 package io.millrace.connect.kafka;
 
-import io.millrace.app.demo.Event;
 import io.millrace.connect.format.DecodingSource;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
