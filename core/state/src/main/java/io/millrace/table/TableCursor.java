@@ -6,11 +6,13 @@ import io.millrace.data.MillraceException;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
 
@@ -155,6 +157,27 @@ public final class TableCursor {
     public TableEvents read(long from, long to, boolean mayEndEarlier) {
         Attachment own = attached();
         return locked(log -> TableEvents.read(log, own.columns, own.table.defects(), base, from, to, mayEndEarlier));
+    }
+
+    /** Hands over the rows at its position, as upserts. It must be verified, and must not move meanwhile. */
+    public void readRows(Consumer<Batch> receiver) {
+        Attachment own = attached();
+        for (long next = 0; next < position; ) {
+            long from = next;
+            TableEvents events = locked(log ->
+                    TableEvents.read(log, own.columns, own.table.defects(), requiredEnd(), from, position, true));
+            next = events.to();
+            Batch all = events.rows();
+            int[] kept = all == null
+                    ? new int[0]
+                    : IntStream.range(0, all.size())
+                            .filter(row -> Batch.isAddition(all.rowKind(row)))
+                            .toArray();
+            if (all != null && kept.length > 0) {
+                receiver.accept(all.withColumns(Arrays.copyOf(all.columns(), all.columnCount() - 1))
+                        .gather(kept, kept.length));
+            }
+        }
     }
 
     public void beginEpoch() {

@@ -63,7 +63,7 @@ public final class WriteFinalPlans implements Migration {
     public static Optional<PlannedScript> toFinal(PlannedScript old, String id, PipelineRuntime runtime) {
         boolean isFinal = CompiledPlanJson.parse(old.compiled().json()).nodes().stream()
                 .anyMatch(node -> node.path("configuration").has(SinkMarker.FINAL_PLAN.key()));
-        StateMapping own = isFinal ? null : runtime.map(old, old);
+        StateMapping own = isFinal ? null : runtime.mapUnshared(old, old);
         if (own == null) {
             return Optional.empty();
         }
@@ -88,7 +88,7 @@ public final class WriteFinalPlans implements Migration {
                 old.warnings(),
                 old.code(),
                 new PlannerRevision(old.revision().number(), id));
-        StateMapping mapping = runtime.map(old, converted);
+        StateMapping mapping = runtime.mapUnshared(old, converted);
         return mapping != null
                         && mapping.isIdentity()
                         && runsAlike(mapping.from().plan(), mapping.to().plan(), old)

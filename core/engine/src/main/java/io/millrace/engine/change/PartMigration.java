@@ -85,6 +85,9 @@ public final class PartMigration implements StateCopy.Renaming {
     /** Follows the layout that {@link StateParts} writes. */
     @Override
     public @Nullable StateOutput part(byte kind, StateInput part) throws IOException {
+        if (successors.isEmpty() && kind != PartKinds.DATAFLOW) {
+            return null; // it may be of the plan's other graph; see TableCopies
+        }
         StateOutput copy = new StateOutput();
         copy.writeByte(kind);
         boolean isKept = switch (kind) {

@@ -11,6 +11,7 @@ import io.millrace.plan.GroupWindowAggregate;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.WindowAggregate;
 import io.millrace.plan.spec.AggregateCall;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -70,6 +71,13 @@ public final class StateMapping {
             copy.matches.put(sink, new Match(from.graph().sinksOf(table).get(0).index(), true, List.of()));
         }
         return copy;
+    }
+
+    /** The same for the state in a folder. If that has {@linkplain TableCopies copies} of tables that the old version shares, none of it is taken. */
+    public StateMapping forStateIn(Path folder) {
+        return TableCopies.areIn(folder, from.graph())
+                ? only(node -> !to.isSource(node) && !to.isStateful(node))
+                : this;
     }
 
     /** Whether both versions write the same tables, and compute the same rows for them. */

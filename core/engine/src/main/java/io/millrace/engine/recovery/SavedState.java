@@ -45,6 +45,9 @@ public record SavedState(
         long nextEpoch,
         long arrived,
         boolean hasLost) {
+    /** Why a pipeline that shares its tables does not resume from the state of an earlier release or of a job. Nothing is wrong with that. */
+    public static final String HAS_COPIES = "its state has copies of tables that are shared here";
+
     private static final Logger LOG = LoggerFactory.getLogger(SavedState.class);
 
     /** Gets the first parts of a snapshot. */
@@ -184,6 +187,16 @@ public record SavedState(
             LOG.debug("The newest snapshot in {} cannot be read.", folder.path(), e);
         }
         return hasOthers[0];
+    }
+
+    /** The same for a folder that a pipeline may be running in. */
+    public static boolean hasOtherNodes(Path folder, List<String> nodes, List<String> telling) {
+        try {
+            return StateFolder.hasSnapshot(folder) && hasOtherNodes(new StateFolder(folder, ""), nodes, telling);
+        } catch (IOException | MillraceException e) {
+            LOG.debug("The state in {} cannot be read.", folder, e);
+            return false;
+        }
     }
 
     /** Goes through a snapshot, and hands over the parts of the dataflow's state. */

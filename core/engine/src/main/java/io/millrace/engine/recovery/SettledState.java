@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +70,11 @@ public final class SettledState implements AutoCloseable {
         return LostInput.in(folder) == null ? null : "its sinks have results of lost events";
     }
 
+    /** Whether it was opened for the graph with these nodes. */
+    public boolean isOf(List<String> otherNodes) {
+        return nodes.equals(otherNodes);
+    }
+
     public Lineage lineage() {
         return folder.lineage();
     }
@@ -100,6 +106,24 @@ public final class SettledState implements AutoCloseable {
     /** Opens a spilled file that a part names. */
     public SpillFile openSpilled(String name, SpillFolder spill) {
         return folder.spilledFiles().open(name, spill);
+    }
+
+    /** See {@link SpilledFiles#project}. */
+    public Optional<Path> project() {
+        return folder.spilledFiles().project();
+    }
+
+    /**
+     * Copies the snapshot and the transition into a folder for another graph.
+     *
+     * @param linked the files whose names begin with one of these are linked into it
+     */
+    public void copyTo(Path target, StateCopy.Renaming renaming, List<String> linked) throws IOException {
+        var unused = StateCopy.copy(folder, nodes, target, renaming);
+        for (String prefix : linked) {
+            StateLinks.linkAll(folder.path(), prefix, target);
+        }
+        transition.write(StateFiles.of(target));
     }
 
     @Override

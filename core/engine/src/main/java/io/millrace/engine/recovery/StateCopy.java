@@ -43,6 +43,15 @@ public final class StateCopy {
         /** A part of the dataflow's state for the new graph, with its first byte; null to drop it. */
         @Nullable
         StateOutput part(byte kind, StateInput part) throws IOException;
+
+        /** Adds the parts that only the new graph has, after the others. */
+        default void addParts(Parts parts) throws IOException {}
+    }
+
+    /** Takes parts of a snapshot, and releases them. */
+    @FunctionalInterface
+    public interface Parts {
+        void add(StateOutput part) throws IOException;
     }
 
     private StateCopy(StateFolder source, List<String> oldKeys, StateFolder target, Renaming renaming) {
@@ -96,13 +105,17 @@ public final class StateCopy {
                     select(SavedState.readHead(source, first, oldKeys, (kind, part) -> false), this::isKept);
             kept.replaceAll(this::moved);
             writer.write(SavedState.sources(newKeys, kept));
+            Parts parts = part -> {
+                writer.write(part);
+                part.release();
+            };
             state = SavedState.read(source, first, oldKeys, (kind, part) -> {
                 StateOutput copy = renaming.part(kind, part);
                 if (copy != null) {
-                    writer.write(copy);
-                    copy.release();
+                    parts.add(copy);
                 }
             });
+            renaming.addParts(parts);
             writer.write(
                     SavedState.end(newKeys, state.newestEpoch(), select(state.delivered(), renaming::isUnchanged)));
             writer.finish();

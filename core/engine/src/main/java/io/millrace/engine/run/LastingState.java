@@ -196,7 +196,7 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
                 .map(source -> graph.keys().get(graph.outputs(source).get(0).to()))
                 .toList();
         if (!cursors.isEmpty() && SavedState.hasOtherNodes(settings.folder(), graph.keys(), cursors)) {
-            ReplayCheck.rebuildIfPossible(graph, "its state has copies of tables that are shared here");
+            ReplayCheck.rebuildIfPossible(graph, SavedState.HAS_COPIES);
         }
         SavedState saved = SavedState.find(
                 settings.folder(), graph.keys(), holds.forRecovery(remembered), new SourceInputs(graph));

@@ -1,5 +1,6 @@
 package io.millrace.engine.table;
 
+import io.millrace.data.Batch;
 import io.millrace.dataflow.ChangedInputException;
 import io.millrace.dataflow.InitialRead;
 import io.millrace.dataflow.SourceBatch;
@@ -19,11 +20,15 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The cursors of a dataflow in the shared tables that it reads. They stay attached until it is closed, also when its sources are replaced. */
 public final class TableCursors implements AutoCloseable {
+    private static final long LOOK_MILLIS = 10;
+
     private final SortedMap<Integer, Input> bySource = new TreeMap<>();
     private final Map<Integer, TableCursor> byScan = new HashMap<>();
     private Path directory = SpillFolder.temporaryDirectory();
@@ -136,6 +141,24 @@ public final class TableCursors implements AutoCloseable {
             }
         }
         return true;
+    }
+
+    /** Hands over the rows at the cursor of a source whose readers have been created, and then releases its table. No epoch may run. */
+    public void readRows(GraphNode.SourceNode node, Consumer<Batch> receiver) throws InterruptedException {
+        Input input = Objects.requireNonNull(bySource.get(node.index()));
+        TableFollower follower = Objects.requireNonNull(input.follower);
+        while (follower.end() < input.cursor.requiredEnd() && !follower.hasCaughtUp() && follower.failure() == null) {
+            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+        }
+        Throwable failure = follower.failure();
+        if (failure != null) {
+            throw failure instanceof RuntimeException known ? known : new IllegalStateException(failure);
+        } else if (follower.end() < input.cursor.requiredEnd() || !input.cursor.verify()) {
+            throw new ChangedInputException(
+                    "the log of table " + node.table() + " no longer has the rows that were read");
+        }
+        input.cursor.readRows(receiver);
+        release(input);
     }
 
     public void beginEpoch() {

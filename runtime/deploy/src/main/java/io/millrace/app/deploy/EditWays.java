@@ -72,7 +72,7 @@ final class EditWays {
         } else if (input != Input.REPLACED && old.sql().equals(next.sql())) {
             return new Step(Way.UNCHANGED, null);
         }
-        StateMapping mapping = runtime.map(old, next);
+        StateMapping mapping = runtime.mapUnshared(old, next);
         if (mapping == null) {
             return IN_SERVER;
         } else if (input != Input.REPLACED && continues(old, next, mapping)) {
@@ -88,7 +88,7 @@ final class EditWays {
     }
 
     private Step ofNew(String name, PlannedScript script) {
-        StateMapping itself = pipelines.hasState(name) ? null : runtime.map(script, script);
+        StateMapping itself = pipelines.hasState(name) ? null : runtime.mapUnshared(script, script);
         if (itself == null || !canCatchUp(script, itself, null)) {
             return IN_SERVER;
         } else if (pipelines.destinations(script).stream().noneMatch(EditWays::isLog)) {

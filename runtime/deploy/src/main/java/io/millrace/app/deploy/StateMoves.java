@@ -6,8 +6,11 @@ import io.millrace.app.job.KafkaJobLog;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.PipelineStates;
 import io.millrace.app.pipeline.RestartPolicy;
+import io.millrace.base.FileTrees;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.dataflow.ChangedInputException;
+import io.millrace.engine.change.TableCopies;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.job.JobPlan;
 import io.millrace.engine.job.StateExport;
@@ -23,6 +26,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Copies the state of pipelines from their folders into a job of the native engine, and back. Both leave their origin as it is. */
@@ -79,11 +83,14 @@ final class StateMoves implements LocalStates {
         origins.putAll(carried);
         JobPlan plan = spec.compile(new JobStart(run, 0, origins), runtime.userClasses());
         Map<Integer, SettledState> opened = new TreeMap<>();
+        Path converting = states.root().resolveSibling("leaving-" + deployment.name());
+        FileTrees.delete(converting);
         try (KafkaJobLog log = folder.openLog(deployment)) {
             for (int index = 0; index < spec.pipelines().size(); index++) {
                 if (!carried.containsKey(plan.pipeline(index).name())
                         && keepsState(spec.pipelines().get(index).script())) {
-                    opened.put(index, open(spec.pipelines().get(index), plan.graph(index)));
+                    Path converted = converting.resolve(String.valueOf(index));
+                    opened.put(index, openForJob(spec.pipelines().get(index), plan.graph(index), converted));
                 }
             }
             // Only now have all writers stopped.
@@ -115,6 +122,7 @@ final class StateMoves implements LocalStates {
             return new JobStart(run, upload.finish(), origins, upload.location(), null);
         } finally {
             opened.values().forEach(SettledState::close);
+            FileTrees.deleteQuietly(converting);
         }
     }
 
@@ -160,8 +168,52 @@ final class StateMoves implements LocalStates {
         }
     }
 
-    /** A pipeline keeps its folder until its last snapshot is written. */
-    private SettledState open(JobSpec.Pipeline pipeline, Graph graph) throws IOException, InterruptedException {
+    /**
+     * The state of a pipeline for the graph that a job runs.
+     *
+     * @param converted gets it if the pipeline shares tables here
+     */
+    private SettledState openForJob(JobSpec.Pipeline pipeline, Graph inJob, Path converted) throws Exception {
+        Graph here = runtime.link(pipeline.script());
+        try {
+            if (!TableCopies.sharesTables(here)) {
+                return open(pipeline, path -> inJob);
+            }
+            SettledState state = open(pipeline, path -> TableCopies.areIn(path, here) ? inJob : here);
+            if (!state.isOf(here.keys())) {
+                return state; // it has not run here since it came back, or since an upgrade
+            }
+            try (state) {
+                copyTables(pipeline.name(), state, here, inJob, converted);
+            }
+            return SettledState.open(converted, pipeline.name(), inJob.keys());
+        } finally {
+            here.close();
+        }
+    }
+
+    private void copyTables(String pipeline, SettledState state, Graph here, Graph inJob, Path target)
+            throws Exception {
+        String obstacle = state.obstacle();
+        if (obstacle != null) {
+            throw cannotMove(pipeline, obstacle);
+        }
+        notices.accept("Copying the rows of the tables that " + pipeline
+                + " reads into its state, because a job shares no tables.");
+        try {
+            TableCopies.write(state, here, inJob, target);
+        } catch (TableCopies.Obstacle | ChangedInputException e) {
+            throw cannotMove(pipeline, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /**
+     * A pipeline keeps its folder until its last snapshot is written.
+     *
+     * @param graphOf gives the graph whose state a folder has
+     */
+    private SettledState open(JobSpec.Pipeline pipeline, Function<Path, Graph> graphOf)
+            throws IOException, InterruptedException {
         MoveProgress progress = new MoveProgress(JobSite.REAL, notices);
         while (true) {
             Path path = states.folderOf(pipeline.name())
@@ -171,7 +223,8 @@ final class StateMoves implements LocalStates {
                 throw cannotMove(pipeline.name(), "it has no state for this SQL");
             }
             try {
-                return SettledState.open(path, pipeline.name(), graph.keys());
+                return SettledState.open(
+                        path, pipeline.name(), graphOf.apply(path).keys());
             } catch (MillraceException e) {
                 if (e.code() != ErrorCode.IN_USE) {
                     throw e;

@@ -5,6 +5,7 @@ import io.millrace.connect.kafka.DefaultBroker;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.Connectors;
 import io.millrace.dataflow.DeadLetters;
+import io.millrace.engine.change.GraphVersion;
 import io.millrace.engine.change.StateMapping;
 import io.millrace.engine.graph.EventWatermarks;
 import io.millrace.engine.graph.Graph;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -162,7 +164,7 @@ public final class PipelineRuntime implements AutoCloseable {
     /** Fails for what runs here, but not in a job on a cluster. */
     public void checkForJob(PlannedScript script) {
         check(script);
-        Graph graph = link(script);
+        Graph graph = starter.linkInJob(script);
         graph.close();
         EventWatermarks.refuseInJob(graph);
     }
@@ -182,17 +184,38 @@ public final class PipelineRuntime implements AutoCloseable {
 
     /** The same for a version that reads some tables of the old one under other names. */
     public @Nullable StateMapping map(PlannedScript old, PlannedScript next, List<SourceRenaming> renamings) {
-        if (!RestartPolicy.of(next, traits).resumes()
-                || old.changedFunctions(next).stream().anyMatch(ZoneUse::isZone)) {
-            return null;
-        }
-        return compare(old, next, renamings);
+        return mayTakeState(old, next) ? compare(old, next, renamings) : null;
+    }
+
+    /** The same for the state in a folder; see {@link StateMapping#forStateIn}. */
+    public @Nullable StateMapping mapStateIn(Path folder, PlannedScript old, PlannedScript next) {
+        StateMapping mapping = map(old, next);
+        return mapping == null ? null : mapping.forStateIn(folder);
+    }
+
+    /** The same between the graphs that share no table: those of a job, and of the releases that shared none. */
+    public @Nullable StateMapping mapUnshared(PlannedScript old, PlannedScript next) {
+        return mayTakeState(old, next)
+                ? compare(
+                        () -> starter.versionInJob(old, changedCalls(old, next)),
+                        () -> starter.versionInJob(next, List.of()))
+                : null;
+    }
+
+    private boolean mayTakeState(PlannedScript old, PlannedScript next) {
+        return RestartPolicy.of(next, traits).resumes()
+                && old.changedFunctions(next).stream().noneMatch(ZoneUse::isZone);
     }
 
     private @Nullable StateMapping compare(PlannedScript old, PlannedScript next, List<SourceRenaming> renamings) {
+        return compare(() -> starter.version(old, renamings, changedCalls(old, next)), () -> starter.version(next));
+    }
+
+    private static @Nullable StateMapping compare(
+            Supplier<Optional<GraphVersion>> old, Supplier<Optional<GraphVersion>> next) {
         try {
-            return starter.version(old, renamings, changedCalls(old, next))
-                    .flatMap(from -> starter.version(next).map(to -> new StateMapping(from, to)))
+            return old.get()
+                    .flatMap(from -> next.get().map(to -> new StateMapping(from, to)))
                     .orElse(null);
         } catch (MillraceException | PlanException e) {
             return null;
@@ -207,8 +230,8 @@ public final class PipelineRuntime implements AutoCloseable {
                 .toList();
     }
 
-    /** The graph of a script that has passed {@link #check}. */
-    Graph link(PlannedScript script) {
+    /** The graph of a script that has passed {@link #check}, as this process runs it. The caller closes it. */
+    public Graph link(PlannedScript script) {
         return starter.link(script);
     }
 

@@ -22,6 +22,7 @@ import io.millrace.planner.text.SqlWarning;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -118,11 +119,21 @@ public final class PipelineStarter {
         return version(script, List.of(), List.of());
     }
 
+    /** The same as a job runs it. */
+    Optional<GraphVersion> versionInJob(PlannedScript script, List<String> replaced) {
+        return version(script, Map.of(), List.of(), replaced);
+    }
+
     /** @param replaced function classes whose code the other version does not share; if there are any, no call of a function matches */
     Optional<GraphVersion> version(PlannedScript script, List<SourceRenaming> renamings, List<String> replaced) {
+        return version(script, ScriptGraphs.IN_PROCESS, renamings, replaced);
+    }
+
+    private Optional<GraphVersion> version(
+            PlannedScript script, Map<String, String> defaults, List<SourceRenaming> renamings, List<String> replaced) {
         FunctionClasses functions = functions(script);
         Plan plan = EarlierKeys.toRun(script, functions.classLoader());
-        try (GraphCompiler compiler = prepare(script, plan, functions)) {
+        try (GraphCompiler compiler = ScriptGraphs.prepare(script, defaults, plan, functions, connectors.get())) {
             return compiler.coverage().stream().allMatch(NodeCoverage::isNative)
                     ? Optional.of(GraphVersion.of(
                             compiler, script.jars() + " " + new TreeMap<>(script.functions()) + replaced, renamings))
@@ -202,6 +213,11 @@ public final class PipelineStarter {
 
     Graph link(PlannedScript script, UnaryOperator<Connectors> replacing) {
         return ScriptGraphs.link(script, ScriptGraphs.IN_PROCESS, replacing.apply(connectors.get()), userClasses);
+    }
+
+    /** The same as a job runs it: it shares no table. */
+    Graph linkInJob(PlannedScript script) {
+        return ScriptGraphs.link(script, Map.of(), connectors.get(), userClasses);
     }
 
     /** Follows the state that another process keeps in a folder. */

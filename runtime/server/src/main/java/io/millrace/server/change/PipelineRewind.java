@@ -58,7 +58,8 @@ public final class PipelineRewind implements RefillPlan.Tables {
         this.request = request;
         this.destinations = context.transitions().destinations(script);
         this.point = findPoint();
-        StateMapping found = context.runtime().map(context.transitions().scriptOf(pipeline, point), script);
+        StateMapping found = context.runtime()
+                .mapStateIn(point.folder(), context.transitions().scriptOf(pipeline, point), script);
         if (found == null) {
             throw refusal("the state of the point does not fit its present SQL", null);
         }

@@ -182,7 +182,7 @@ public final class StoredFacts implements StartFacts {
                 wanted(),
                 changes.maintainedBy(name),
                 Set.of(),
-                () -> context.runtime().map(old.script(), wanted()));
+                () -> context.runtime().mapStateIn(predecessor.folder(), old.script(), wanted()));
         return predecessor.overRenamedSources().get().map(change::with).orElse(change);
     }
 

@@ -129,7 +129,12 @@ public final class VersionChanges {
                         wanted,
                         maintainedBy(pipeline),
                         inheritedLogs,
-                        () -> map(pipeline, old, wanted)));
+                        () -> mapStored(pipeline, old, wanted)));
+    }
+
+    private @Nullable StateMapping mapStored(String pipeline, PlannedScript old, PlannedScript wanted) {
+        StateMapping mapping = map(pipeline, old, wanted);
+        return mapping == null ? null : mapping.forStateIn(context.transitions().folderOf(pipeline, old));
     }
 
     private @Nullable StateMapping map(String pipeline, PlannedScript old, PlannedScript wanted) {

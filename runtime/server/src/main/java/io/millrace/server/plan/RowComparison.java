@@ -35,7 +35,10 @@ final class RowComparison {
     List<ChangePlan.Difference> compare(
             String pipeline, VersionChange change, ProjectGraph graph, Set<String> readByName) {
         StateMapping mapping = change.mapping();
-        StateMapping same = mapping == null ? null : context.runtime().map(change.old(), change.old());
+        StateMapping same = mapping == null
+                ? null
+                : context.runtime()
+                        .mapStateIn(context.transitions().folderOf(pipeline, change.old()), change.old(), change.old());
         if (mapping == null || same == null) {
             throw refusal("the old version has no state that the new one can take");
         }

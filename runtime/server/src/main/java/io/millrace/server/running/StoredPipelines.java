@@ -9,6 +9,7 @@ import io.millrace.app.pipeline.StateTransitions;
 import io.millrace.app.pipeline.WarmingRun;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.engine.recovery.SavedState;
 import io.millrace.plan.OnChange;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.server.change.HeldVersions;
@@ -153,7 +154,13 @@ final class StoredPipelines implements VersionLifecycle.Pipelines<StoredFacts> {
         switch (way) {
             case START -> {}
             case RESTART -> {
-                notices.say(name, name + " restarts from scratch: " + facts.inputChange());
+                notices.say(
+                        name,
+                        SavedState.HAS_COPIES.equals(facts.inputChange())
+                                ? name
+                                        + " is computed again from the topics of its tables, which it now shares with other views."
+                                        + " Until it has caught up, reads get its last rows."
+                                : name + " restarts from scratch: " + facts.inputChange());
                 transitions.reset(name);
                 dropped(name);
             }
