@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Plans on disk, one JSON file each. A cache may lose entries but never fails a run: what cannot be read is planned anew, what cannot be
+ * Plans on disk, one JSON file each. A cache may lose entries but never fails a run: what cannot be read is planned again, what cannot be
  * written is left out with a line in the log.
  */
 final class PlanCache {

@@ -81,6 +81,19 @@ class PostgresFrontEndTest {
                 .toList();
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+            json_build_object(NULL::text, 1)         ; must not be NULL
+            format('%I', NULL)                       ; cannot be formatted
+            jsonb_set('{}', ARRAY[NULL::text], '1')  ; element of the path is NULL
+            """)
+    void aViewWithACallThatRefusesItsNullIsRefused(String call, String message) {
+        run(EVENTS);
+
+        assertThatThrownBy(() -> columns("SELECT id, " + call + " AS c FROM events"))
+                .hasMessageContaining(message);
+    }
+
     @Test
     void generatedAndMetadataColumnsAreReadAndWritten() {
         run(EVENTS

@@ -419,11 +419,11 @@ class JdbcTest {
 
     @Test
     void aParameterCanStandWhereNullIsRefused() throws SQLException {
-        String sql = "SELECT json_build_object(?, 1), format('%I', ?)";
+        String sql = "SELECT json_build_object(?, 1), format('%I', ?), jsonb_set('{}', ARRAY[?], '1')";
         try (PreparedStatement statement = db.prepareStatement(sql)) {
-            assertThat(statement.getMetaData().getColumnCount()).isEqualTo(2);
+            assertThat(statement.getMetaData().getColumnCount()).isEqualTo(3);
         }
-        assertThat(rows(db, sql, "a", "B")).containsExactly("{\"a\" : 1}|\"B\"");
+        assertThat(rows(db, sql, "a", "B", "c")).containsExactly("{\"a\" : 1}|\"B\"|{\"c\": 1}");
         assertThat(error(db, "SELECT json_build_object(NULL::text, 1)")).contains("must not be NULL");
     }
 

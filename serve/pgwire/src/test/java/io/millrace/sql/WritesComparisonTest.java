@@ -3,6 +3,8 @@ package io.millrace.sql;
 import static io.millrace.sql.Shop.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.plan.postgres.TextType;
+import io.millrace.plan.type.Type;
 import io.millrace.testkit.PostgresServer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -32,7 +34,7 @@ import org.postgresql.copy.CopyManager;
 class WritesComparisonTest {
 
     private static final String RESET = """
-            DELETE FROM t; DELETE FROM u; DELETE FROM k;
+            DELETE FROM t; DELETE FROM u; DELETE FROM k; DELETE FROM o;
             INSERT INTO t VALUES (1, 'a', 10, true), (2, 'b', 20, false), (3, '03', NULL, NULL);
             INSERT INTO u VALUES ('a', 1.5), ('z', 2.25)""";
 
@@ -49,7 +51,8 @@ class WritesComparisonTest {
             rows(postgres, """
                     CREATE TABLE t (id int PRIMARY KEY, name text, n int, flag boolean);
                     CREATE TABLE u (code text PRIMARY KEY, price numeric(6, 2) NOT NULL);
-                    CREATE TABLE k (day date PRIMARY KEY, ts timestamp(3), tz timestamptz(3), f float8, bin bytea, tags int[])""");
+                    CREATE TABLE k (day date PRIMARY KEY, ts timestamp(3), tz timestamptz(3), f float8, bin bytea, tags int[]);
+                    CREATE TABLE o (id int PRIMARY KEY, object oid, objects oid[])""");
         }
         project = new MemoryProject();
         Shop.table(project.tables, "t", "id INT NOT NULL", "name STRING", "n INT", "flag BOOLEAN");
@@ -63,6 +66,13 @@ class WritesComparisonTest {
                 "f DOUBLE",
                 "bin BYTES",
                 "tags ARRAY<INT>");
+        Type oid = Type.of(TextType.opaque("oid"));
+        Shop.table(
+                project.tables,
+                "o",
+                "id INT NOT NULL",
+                "object " + oid.sql(),
+                "objects " + oid.array().sql());
     }
 
     @AfterAll

@@ -375,7 +375,9 @@ final class Aggregates {
                             casts.zoneFor(value.type()));
             return GenericFunctions.typed(binding.generic.withNumbers(text, value), json);
         } else if (name.equals("array_agg")) {
-            return value.kind() == Kind.ARRAY && !modifiers.isDistinct() ? matrix(Matrices.row(value)) : array(value);
+            return value.kind() == Kind.ARRAY && !modifiers.isDistinct()
+                    ? matrix(Matrices.row(casts, value))
+                    : array(value);
         }
         Value separator = casts.implicit(arguments.get(1), Kind.TEXT);
         if (!separator.isConstant()) {

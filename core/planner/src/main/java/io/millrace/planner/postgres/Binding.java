@@ -134,6 +134,9 @@ final class Binding {
                 inputs != null);
         this.operators = new Operators(casts, inputs != null);
         this.generic = new GenericFunctions(casts, operators);
+        if (inputs != null && inputs.isDescribed()) {
+            casts.markDescribed();
+        }
         casts.useClock(() -> inputs == null ? Functions.call(casts, "now", List.of()) : inputs.now(this));
     }
 

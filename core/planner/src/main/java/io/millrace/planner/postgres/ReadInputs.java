@@ -36,6 +36,7 @@ final class ReadInputs {
     private final Set<Integer> constants = new HashSet<>();
     private boolean needsConstants;
     private boolean isOfView;
+    private boolean isDescribed;
 
     private record Signature(String operator, Kind result, List<List<Kind>> forms) {}
 
@@ -67,6 +68,7 @@ final class ReadInputs {
     ReadInputs(List<BoundRead.Argument> arguments, boolean isGeneric) {
         this.arguments = arguments;
         this.isGeneric = isGeneric;
+        this.isDescribed = arguments.stream().anyMatch(argument -> argument.text() == null);
     }
 
     private static void stable(String names, Kind result, List<List<Kind>> forms) {
@@ -83,6 +85,7 @@ final class ReadInputs {
     ReadInputs withoutArguments() {
         ReadInputs inner = new ReadInputs(List.of(), isGeneric);
         inner.isOfView = isOfView;
+        inner.isDescribed = isDescribed;
         return inner;
     }
 
@@ -95,6 +98,11 @@ final class ReadInputs {
 
     boolean isOfView() {
         return isOfView;
+    }
+
+    /** Whether a parameter has no value, as all have while a statement is described. */
+    boolean isDescribed() {
+        return isDescribed;
     }
 
     /** The parameters whose values are a part of the plan. */

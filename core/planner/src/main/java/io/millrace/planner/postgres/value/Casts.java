@@ -4,6 +4,8 @@ import static io.millrace.planner.postgres.value.Value.kernel;
 
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.postgres.ConversionKernels;
+import io.millrace.plan.postgres.Kernel;
+import io.millrace.plan.postgres.TextType;
 import io.millrace.plan.type.CatalogType;
 import io.millrace.plan.type.Kind;
 import io.millrace.plan.type.Type;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +33,7 @@ public final class Casts {
 
     private static final int REAL_DIGITS = 6;
     private static final int MONEY_DIGITS = 19;
+    private static final Type STORED_OID = Type.of(TextType.opaque("oid"));
     private static final Map<String, Integer> DAYS_FROM_TODAY = Map.of("yesterday", -1, "today", 0, "tomorrow", 1);
 
     private final Value zone;
@@ -42,6 +46,7 @@ public final class Casts {
     private final boolean isRead;
     private final Map<Integer, Type> parameterTypes = new HashMap<>();
     private @Nullable Supplier<Value> clock;
+    private boolean isDescribed;
 
     public Casts(ZoneId zone, UserTypes types) {
         this(zone, types, new NumericScales(), true);
@@ -71,6 +76,23 @@ public final class Casts {
     /** Gives the literals {@code 'now'}, {@code 'today'}, {@code 'tomorrow'} and {@code 'yesterday'} their time. Without one, they are invalid. */
     public void useClock(Supplier<Value> now) {
         clock = now;
+    }
+
+    /** Says that a NULL may stand for a parameter whose value is not known yet. */
+    public void markDescribed() {
+        isDescribed = true;
+    }
+
+    /** As {@link Value#kernel}, for a kernel that may refuse a NULL. In a described statement, such a call fails only when it runs. */
+    Value kernelRefusingNull(String name, Type type, Value... arguments) {
+        try {
+            return kernel(name, type, arguments);
+        } catch (IllegalArgumentException e) {
+            if (isDescribed && Stream.of(arguments).anyMatch(Value::hasNull)) {
+                return Value.of(Value.call(Kernel.of(name, type.flink()), arguments), type);
+            }
+            throw e;
+        }
     }
 
     /** The zone as kernels take it for a type: empty unless that depends on it. */
@@ -161,7 +183,16 @@ public final class Casts {
         return from.convertsTo(to)
                 || to.convertsTo(from)
                 || to.kind().isString()
-                || (from.kind().isJson() && to.kind().isJson());
+                || (from.kind().isJson() && to.kind().isJson())
+                || storesObjectId(from, to);
+    }
+
+    /** An {@code oid} is a number in a client's statement, and text in a column. */
+    private static boolean storesObjectId(Type from, Type to) {
+        return CatalogType.of(from).isPresent()
+                && from.scalar().kind() == Kind.INT8
+                && (from.kind() == Kind.ARRAY) == (to.kind() == Kind.ARRAY)
+                && to.scalar().equals(STORED_OID);
     }
 
     /** Clients get a struct or a map as JSON, so a read can use it as that. Any other value stays. */
@@ -179,7 +210,9 @@ public final class Casts {
             throw new Invalid(
                     "A value of type " + type + " is expected, but this is of type " + value.type(), "Add a cast.");
         }
-        if (to == Kind.BPCHAR && !type.equals(value.type())) {
+        if (storesObjectId(value.type(), type)) {
+            return exactly(printed(exactly(value, to == Kind.ARRAY ? Type.INT8.array() : Type.INT8)), type);
+        } else if (to == Kind.BPCHAR && !type.equals(value.type())) {
             return padded(to(value, type), type, false);
         } else if (to == Kind.TEXT && !type.equals(Type.TEXT) && !type.isCollated() && !type.equals(value.type())) {
             return kernel(
@@ -359,8 +392,11 @@ public final class Casts {
     private Value converted(Value array, Type type) {
         Type from = array.type().element();
         Type to = type.element();
+        boolean isOfCatalog =
+                CatalogType.of(from).isPresent() || CatalogType.of(to).isPresent();
         if (from.kind() == to.kind()
-                && (to.kind().isExact()
+                && (to.kind() == Kind.NUMERIC
+                        || (isOfCatalog && to.kind().isInteger())
                         || to.equals(Type.TEXT)
                         || to.equals(Type.of(Kind.BPCHAR))
                         || (to.kind().isTimestamp() && to.precision() >= from.precision()))) {
@@ -386,7 +422,7 @@ public final class Casts {
         List<Value> elements = unified(values);
         Type type = elements.get(0).type().array();
         if (type.element().kind() == Kind.ARRAY) {
-            return Matrices.of(elements);
+            return Matrices.of(this, elements);
         } else if (Matrices.isMatrix(elements.get(0))) {
             throw Invalid.unsupported("An array of more than two dimensions", null);
         }

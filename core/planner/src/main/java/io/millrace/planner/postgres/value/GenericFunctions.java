@@ -44,7 +44,11 @@ public final class GenericFunctions {
                         Literals.of(null, Type.TEXT),
                         Literals.text("text"),
                         Literals.text("")));
-        add("format", 1, MANY, a -> kernel("format", Type.TEXT, text(a.get(0)), texts(a.subList(1, a.size()))));
+        add(
+                "format",
+                1,
+                MANY,
+                a -> casts.kernelRefusingNull("format", Type.TEXT, text(a.get(0)), texts(a.subList(1, a.size()))));
         for (Kind kind : List.of(Kind.DATE, Kind.INT2, Kind.INT4, Kind.INT8, Kind.FLOAT4, Kind.FLOAT8, Kind.TEXT)) {
             add(kind.code(), 1, 1, a -> casts.to(a.get(0), kind));
         }
@@ -257,7 +261,7 @@ public final class GenericFunctions {
         if (key.kind() == Kind.ARRAY || key.kind().isJson() || key.kind().isTimestamp()) {
             throw Invalid.unsupported("A key of type " + key.type(), "Cast it to text.");
         }
-        return kernel(
+        return casts.kernelRefusingNull(
                 "jsonPair",
                 Type.TEXT,
                 key.kind().hasSortKey() ? casts.printed(key) : casts.to(key, Kind.TEXT),

@@ -24,15 +24,15 @@ public final class Matrices {
     }
 
     /** An array as a row of a matrix. It fails if it is NULL. */
-    public static Value row(Value array) {
-        Value checked = array.isNullable() ? kernel("matrixRow", array.type(), array) : array;
+    public static Value row(Casts casts, Value array) {
+        Value checked = array.isNullable() ? casts.kernelRefusingNull("matrixRow", array.type(), array) : array;
         return Value.of(
                 Scalars.withType(
                         checked.expression(), checked.expression().type().copy(false)),
                 array.type());
     }
 
-    static Value of(List<Value> rows) {
+    static Value of(Casts casts, List<Value> rows) {
         if (rows.stream()
                         .filter(row -> row.origin() == Value.Origin.ELEMENTS)
                         .map(row -> row.parts().size())
@@ -41,7 +41,7 @@ public final class Matrices {
                 > 1) {
             throw new Invalid("The rows of an array must have the same length", null);
         }
-        return BuiltIns.of("ARRAY", typeOf(rows.get(0).type()), false, map(rows, Matrices::row));
+        return BuiltIns.of("ARRAY", typeOf(rows.get(0).type()), false, map(rows, array -> row(casts, array)));
     }
 
     private static Type rowType(Value matrix) {

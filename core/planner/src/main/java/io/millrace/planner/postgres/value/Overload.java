@@ -57,7 +57,7 @@ public record Overload(String name, List<Type> parameters, BiFunction<Casts, Lis
                             : terms.stream().map(term -> term(term, casts, given)))
                     .toArray(Value[]::new);
             return data < 0
-                    ? Value.kernel(kernel, result, arguments)
+                    ? casts.kernelRefusingNull(kernel, result, arguments)
                     : Value.checkedKernel(kernel, result, data, arguments);
         });
     }

@@ -13,8 +13,8 @@ import io.millrace.plan.postgres.Kernel;
 import io.millrace.plan.type.Kind;
 import io.millrace.plan.type.NamedType;
 import io.millrace.plan.type.Type;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.flink.table.types.logical.ArrayType;
 import org.apache.flink.table.types.logical.LogicalType;
@@ -104,25 +104,16 @@ public record Value(
 
     /** Null if it stays a call. */
     private static @Nullable Value folded(Kernel kernel, Type type, @Nullable Object[] constants) {
-        try {
-            if (kernel.generatedLength(constants) > MAX_FOLDED_LENGTH) {
-                return null;
-            }
-            Object result = kernel.evaluate(constants);
-            return result instanceof List<?> array && array.size() > MAX_FOLDED_ELEMENTS
-                    ? null
-                    : Literals.of(result, type);
-        } catch (IllegalArgumentException e) {
-            if (hasNull(Arrays.asList(constants))) {
-                return null; // a statement is described with NULL for its parameters, so this fails only when it runs
-            }
-            throw e;
+        if (kernel.generatedLength(constants) > MAX_FOLDED_LENGTH) {
+            return null;
         }
+        Object result = kernel.evaluate(constants);
+        return result instanceof List<?> array && array.size() > MAX_FOLDED_ELEMENTS ? null : Literals.of(result, type);
     }
 
-    private static boolean hasNull(@Nullable Object value) {
-        return value == null
-                || (value instanceof List<?> array && array.stream().anyMatch(Value::hasNull));
+    /** Whether it is the constant NULL, or a constant array with a NULL. */
+    boolean hasNull() {
+        return isNull() || (constant instanceof List<?> array && array.stream().anyMatch(Objects::isNull));
     }
 
     public static Expression call(Kernel kernel, Value... arguments) {
