@@ -154,26 +154,22 @@ public final class ReadCatalog implements Catalog {
 
     @Override
     public List<String> relationName(List<String> written) {
-        String name = written.getLast();
-        SystemCatalog.Relation system = SystemCatalog.relation(written).orElse(null);
-        if (isInView()
-                || written.size() > 3
-                || (written.size() == 3 && !written.get(0).equals("millrace"))) {
+        if (isInView()) {
             return written;
-        } else if (system != null) {
-            return List.of(system.qualifiedName());
-        } else if (written.size() > 1) {
-            return List.of(SearchPath.qualified(written.get(written.size() - 2), name));
         }
-        boolean reachesPublic = isPolicy || name.contains(".") || path.schemas().contains(SearchPath.PUBLIC);
-        return List.of(path.schemas().stream()
-                .map(schema -> SearchPath.qualified(schema, name))
-                .filter(this::hasRelation)
-                .findFirst()
-                .orElse(
-                        reachesPublic
-                                ? name
-                                : SearchPath.qualified(path.schemas().get(0), name)));
+        Optional<String> system = SystemCatalog.relation(written).map(SystemCatalog.Relation::qualifiedName);
+        Optional<String> name = system.isPresent() && written.size() == 1
+                ? system
+                : resolve(written).map(system::orElse);
+        return name.map(List::of).orElse(written);
+    }
+
+    /** Any schema that is written counts as declared. A policy, and a name that contains its schema, also reach {@code public}. */
+    private Optional<String> resolve(List<String> written) {
+        SearchPath reached = isPolicy || written.getLast().contains(".")
+                ? new SearchPath(Lists.append(path.schemas(), SearchPath.PUBLIC))
+                : path;
+        return reached.resolve(written, Set.copyOf(written.subList(0, written.size() - 1)), this::hasRelation);
     }
 
     @Override

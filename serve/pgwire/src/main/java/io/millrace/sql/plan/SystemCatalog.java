@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.flink.table.types.logical.RowType;
@@ -42,6 +43,9 @@ public final class SystemCatalog {
             .lines()
             .filter(line -> line.startsWith(CREATE))
             .collect(Collectors.groupingBy(line -> line.substring(CREATE.length(), line.indexOf('('))));
+
+    /** Those of the {@link #FUNCTIONS} that have been called. */
+    private static final Map<String, List<SqlFunction>> PARSED = new ConcurrentHashMap<>();
 
     /**
      * @param id the object id of a table, which is the same on every server; 0 for a view
@@ -117,9 +121,11 @@ public final class SystemCatalog {
     }
 
     static List<SqlFunction> functions(String name) {
-        return map(
-                FUNCTIONS.getOrDefault(name, List.of()),
-                text -> SqlFunction.ofCatalog(
-                        (Statement.CreateFunction) StatementParser.parse(Lexer.statement(text, 0))));
+        List<String> texts = FUNCTIONS.get(name);
+        return texts == null ? List.of() : PARSED.computeIfAbsent(name, first -> map(texts, SystemCatalog::function));
+    }
+
+    private static SqlFunction function(String text) {
+        return SqlFunction.ofCatalog((Statement.CreateFunction) StatementParser.parse(Lexer.statement(text, 0)));
     }
 }

@@ -114,7 +114,7 @@ final class PreparedQuery implements Prepared {
         QueryPlanner.Choice choice = planner.choose(QueryPlanner.texts(arguments, types));
         QueryContext context = choice.plan().readsOnlyServed() && !choice.plan().readsCatalog() && !asksForEpoch
                 ? session.contextOfOnly(session.read(choice.tables()))
-                : session.context(session.read(Lists.concat(session.names().in(tokens), choice.tables())));
+                : session.context(session.read(Lists.concat(planner.names(), choice.tables())));
         if (revision != session.tables().revision()) {
             return start(arguments); // the read may have waited for a table that was being replaced
         }

@@ -74,6 +74,11 @@ final class QueryPlanner {
         this.declared = new ArrayList<>(declared);
     }
 
+    /** See {@link SchemaNames#in}. */
+    List<String> names() {
+        return names;
+    }
+
     /** What is known about the query under the present catalog and settings. */
     PlanCache.Statement cached() {
         PlanCache.Scope scope = session.planScope(names);

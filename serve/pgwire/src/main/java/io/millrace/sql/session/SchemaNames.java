@@ -20,6 +20,10 @@ final class SchemaNames {
     private final Session session;
     private String setting = "";
     private SearchPath path = SearchPath.DEFAULT;
+    private @Nullable Scanned last;
+
+    /** The steps that prepare and run a statement each ask for its names. */
+    private record Scanned(List<Token> statement, SearchPath path, List<String> names) {}
 
     SchemaNames(Session session) {
         this.session = session;
@@ -58,6 +62,13 @@ final class SchemaNames {
 
     /** All that could name a relation in a statement. It tells which tables to wait for before the statement is bound. */
     List<String> in(List<Token> statement) {
+        if (last == null || !last.path().equals(path()) || !last.statement().equals(statement)) {
+            last = new Scanned(statement, path(), scan(statement));
+        }
+        return last.names();
+    }
+
+    private List<String> scan(List<Token> statement) {
         Set<String> names = new LinkedHashSet<>();
         for (Tokens tokens = new Tokens(statement); !tokens.isAtEnd(); ) {
             List<String> schemas =

@@ -184,8 +184,8 @@ public final class SubscribeSyntax {
 
     /** That of a parameter; -1 for anything else. */
     private static int position(Expr value) {
-        return value instanceof Expr.Name name && name.parts().get(0).matches("\\$[1-9]\\d{0,4}")
-                ? Integer.parseInt(name.parts().get(0).substring(1)) - 1
+        return value instanceof Expr.Name name
+                ? Statements.position(name.parts().get(0))
                 : -1;
     }
 

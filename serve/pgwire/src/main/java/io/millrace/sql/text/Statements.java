@@ -97,7 +97,12 @@ public final class Statements {
 
     /** 0 for {@code $1}. */
     public static int position(Token parameter) {
-        return Integer.parseInt(parameter.text().substring(1)) - 1;
+        return position(parameter.text());
+    }
+
+    /** The same for a name, which is -1 unless it is that of a parameter. */
+    public static int position(String name) {
+        return NUMBERED.matcher(name).matches() ? Integer.parseInt(name.substring(1)) - 1 : -1;
     }
 
     /** The tokens of SQL that the client has not written, and so has no place in its text. */
