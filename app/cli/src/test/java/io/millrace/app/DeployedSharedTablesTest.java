@@ -27,7 +27,8 @@ class DeployedSharedTablesTest {
                 FlinkProcesses flink = FlinkProcesses.start(state)) {
             SharedViews views = new SharedViews(postgres);
             String file = views.writeTo(folder);
-            try (RunningFolder up = new RunningFolder(folder, started -> started >= SharedViews.QUERIES.size())) {
+            try (RunningFolder up = new RunningFolder(
+                    folder, started -> started >= views.names().size())) {
                 views.awaitAll(up);
                 views.change();
                 views.awaitAll(up);

@@ -11,13 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 
 /** Views that share the tables of a database, which changes at random and gives the expected rows. */
 final class SharedViews {
     /** By name. Only {@code above} reads a view, and so shares nothing. */
-    static final Map<String, String> QUERIES = new TreeMap<>(Map.of(
+    private static final Map<String, String> QUERIES = new TreeMap<>(Map.of(
             "totals",
             "SELECT r.name, count(*) AS n, sum(o.cents) AS cents FROM orders o JOIN customers c ON c.id = o.customer"
                     + " JOIN regions r ON r.id = c.region WHERE o.cents > 5 GROUP BY r.name",
@@ -27,7 +28,7 @@ final class SharedViews {
             "SELECT id, region FROM customers c WHERE EXISTS (SELECT 1 FROM orders o WHERE o.customer = c.id AND o.cents > 80)"
                     + " AND NOT EXISTS (SELECT 1 FROM regions r WHERE r.id = c.region AND r.name = 'r0')",
             "largest",
-            "SELECT region, id, cents FROM (SELECT c.region, o.id, o.cents, row_number() OVER (PARTITION BY c.region"
+            "SELECT region, place, id, cents FROM (SELECT c.region, o.id, o.cents, row_number() OVER (PARTITION BY c.region"
                     + " ORDER BY o.cents DESC, o.id) AS place FROM orders o JOIN customers c ON c.id = o.customer) t WHERE place <= 3",
             "recent",
             "SELECT o.customer, c.region, max(o.cents) AS cents FROM orders o JOIN customers c ON c.id = o.customer"
@@ -50,6 +51,14 @@ final class SharedViews {
                 INSERT INTO orders SELECT n, n % 24, n * 37 % 100, now() - n % 3 * interval '7 days' FROM generate_series(0, 59) n""");
     }
 
+    void remove(String view) {
+        queries.remove(view);
+    }
+
+    Set<String> names() {
+        return queries.keySet();
+    }
+
     /** Writes the files of a project, and returns that of the views. */
     String writeTo(Path project) throws Exception {
         FollowingProjects.importDatabase(project, postgres);
@@ -57,8 +66,13 @@ final class SharedViews {
     }
 
     void edit(Path project, String view, String part, String replacement) throws Exception {
-        queries.put(view, queries.get(view).replace(part, replacement));
+        expect(view, part, replacement);
         writeViews(project);
+    }
+
+    /** A view runs another query, whatever its file says. */
+    void expect(String view, String part, String replacement) {
+        queries.put(view, queries.get(view).replace(part, replacement));
     }
 
     private String writeViews(Path project) throws Exception {

@@ -91,11 +91,16 @@ final class StateOptions {
         states.comparePlansWith(runtime::computeTheSame);
         ProjectCatalog noProject = new ProjectCatalog(List.of(), Map.of(), ProjectCatalog.Options.DEFAULT);
         ProjectFormat.within(folder).migrate(states, new Migration.Running(runtime, noProject, false, notice -> {}));
-        boolean hasRun = !isAnew && states.has(name, states.withAnyStoredPlan(name, script));
+        PlannedScript stored = isAnew ? script : states.withAnyStoredPlan(name, script);
+        boolean hasRun = !isAnew && states.has(name, stored);
         if (!hasRun) {
             runtime.check(script); // before any state is discarded
         }
-        if (isAnew) {
+        boolean hasCopies = hasRun
+                && states.folderOf(name)
+                        .filter(state -> runtime.hasCopiesOfSharedTables(state, stored))
+                        .isPresent();
+        if (isAnew || hasCopies) {
             states.delete(name);
         } else if (!hasRun && states.hasOther(name, script)) {
             throw new MillraceException(

@@ -18,6 +18,7 @@ import io.millrace.engine.run.TableLoad;
 import io.millrace.engine.table.TableCursors;
 import io.millrace.operators.delta.TableChangesOperator;
 import io.millrace.spill.LengthPrefixed;
+import io.millrace.spill.MemoryBudget;
 import io.millrace.spill.SpillFolder;
 import io.millrace.state.StateInput;
 import io.millrace.state.StateOutput;
@@ -116,16 +117,18 @@ public final class TableCopies {
      *
      * @param state of the shared graph, without an {@linkplain SettledState#obstacle obstacle}
      * @param shared its sources have not been read, and are the caller's to close
+     * @param budget copies beyond it spill
      * @param target a folder that does not exist; after a failure, it must be deleted
      * @throws io.millrace.dataflow.ChangedInputException if a table's log no longer has the rows that the state was computed from
      */
-    public static void write(SettledState state, Graph shared, Graph copying, Path target) throws Exception {
-        new TableCopies(shared, copying, state).write(target);
+    public static void write(SettledState state, Graph shared, Graph copying, MemoryBudget budget, Path target)
+            throws Exception {
+        new TableCopies(shared, copying, state).write(budget, target);
     }
 
-    private void write(Path target) throws Exception {
+    private void write(MemoryBudget budget, Path target) throws Exception {
         try (TableCursors cursors = new TableCursors(shared);
-                TableLoad load = new TableLoad(copying, state, spillDirectory(target, "load"));
+                TableLoad load = new TableLoad(copying, state, budget, spillDirectory(target, "load"));
                 SpillFolder spill = new SpillFolder()) {
             spill.cancelWaiting();
             spill.moveTo(spillDirectory(target, "kept"));

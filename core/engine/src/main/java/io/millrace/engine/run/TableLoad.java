@@ -6,6 +6,7 @@ import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.recovery.SettledState;
 import io.millrace.engine.recovery.StateCopy;
 import io.millrace.engine.table.TableCursors;
+import io.millrace.spill.MemoryBudget;
 import io.millrace.state.StateInput;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ public final class TableLoad implements AutoCloseable {
      * @param state has the splits, the shards and the clock
      * @param spillDirectory a new directory
      */
-    public TableLoad(Graph graph, SettledState state, Path spillDirectory) throws IOException {
+    public TableLoad(Graph graph, SettledState state, MemoryBudget budget, Path spillDirectory) throws IOException {
         this.graph = graph.withSinks(node -> new MutedSink(node.sink()));
         this.state = state;
         this.position = DataflowPosition.read(state.dataflowPart());
@@ -43,6 +44,7 @@ public final class TableLoad implements AutoCloseable {
                 Runtime.getRuntime().availableProcessors(),
                 Placement.WHOLE,
                 position.shards());
+        dataflow.useBudget(budget);
         dataflow.stateMemory().folder().moveTo(spillDirectory);
     }
 

@@ -19,6 +19,7 @@ import io.millrace.engine.recovery.SettledState;
 import io.millrace.engine.recovery.StateFolder;
 import io.millrace.engine.run.DataflowPosition;
 import io.millrace.planner.result.PlannedScript;
+import io.millrace.spill.MemoryBudget;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -201,7 +202,7 @@ final class StateMoves implements LocalStates {
         notices.accept("Copying the rows of the tables that " + pipeline
                 + " reads into its state, because a job shares no tables.");
         try {
-            TableCopies.write(state, here, inJob, target);
+            TableCopies.write(state, here, inJob, MemoryBudget.ofProcess(), target);
         } catch (TableCopies.Obstacle | ChangedInputException e) {
             throw cannotMove(pipeline, String.valueOf(e.getMessage()));
         }

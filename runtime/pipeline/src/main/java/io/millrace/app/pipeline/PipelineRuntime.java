@@ -7,10 +7,12 @@ import io.millrace.dataflow.Connectors;
 import io.millrace.dataflow.DeadLetters;
 import io.millrace.engine.change.GraphVersion;
 import io.millrace.engine.change.StateMapping;
+import io.millrace.engine.change.TableCopies;
 import io.millrace.engine.graph.EventWatermarks;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.engine.graph.SourceRenaming;
+import io.millrace.engine.recovery.StateFolder;
 import io.millrace.engine.run.StandbyReplica;
 import io.millrace.plan.PlanException;
 import io.millrace.planner.Planner;
@@ -18,6 +20,7 @@ import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.SqlSession;
 import io.millrace.planner.functions.FunctionFolder;
 import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.result.ZoneUse;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlError;
@@ -200,6 +203,16 @@ public final class PipelineRuntime implements AutoCloseable {
                         () -> starter.versionInJob(old, changedCalls(old, next)),
                         () -> starter.versionInJob(next, List.of()))
                 : null;
+    }
+
+    /** Whether a script cannot resume from its state in a folder, because that has {@linkplain TableCopies copies} of tables that it shares. */
+    public boolean hasCopiesOfSharedTables(Path folder, PlannedScript script) {
+        if (!script.sinks().stream().allMatch(PlannedTable::isServed) || !StateFolder.hasSnapshot(folder)) {
+            return false;
+        }
+        Graph graph = link(script);
+        graph.close();
+        return TableCopies.areIn(folder, graph);
     }
 
     private boolean mayTakeState(PlannedScript old, PlannedScript next) {

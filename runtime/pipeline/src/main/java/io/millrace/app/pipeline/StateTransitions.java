@@ -519,6 +519,14 @@ public final class StateTransitions {
         });
     }
 
+    /** The same as {@link #discard} if that state has copies of tables that the version shares, as after an upgrade. */
+    public void discardCopies(String pipeline, PlannedScript script, PipelineRuntime runtime) {
+        if (!states.id(script).equals(states.versions(pipeline).current())
+                && runtime.hasCopiesOfSharedTables(folderOf(pipeline, script), script)) {
+            discard(pipeline, script);
+        }
+    }
+
     /** Has a version that is not the current one start without state. */
     public void discard(String pipeline, PlannedScript script) {
         String id = states.id(script);

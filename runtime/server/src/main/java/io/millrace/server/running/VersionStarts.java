@@ -127,6 +127,8 @@ public final class VersionStarts {
             inherit(pipeline, script, inherit, moves);
         } else if (verdict == null && !appendOnly.of(script, maintained).isEmpty()) {
             transitions.discard(pipeline, script); // the tables are empty now
+        } else {
+            transitions.discardCopies(pipeline, script, context.runtime());
         }
         if (isBeside) {
             transitions.prepareBeside(pipeline, script);
