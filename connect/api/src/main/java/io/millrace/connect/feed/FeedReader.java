@@ -28,6 +28,11 @@ public interface FeedReader {
     /** Lets the pipeline read the topic; see {@link Feed#checksReaders}. */
     void admit();
 
+    /** Whether the pipeline may be reading the topic, which it can also do while the feed is unable to check it. */
+    default boolean isAdmitted() {
+        return true;
+    }
+
     /** Ends this pipeline with an error. The feed continues for the other readers. */
     void refuse(MillraceException reason);
 

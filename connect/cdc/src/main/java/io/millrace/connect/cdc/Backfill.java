@@ -1,6 +1,5 @@
 package io.millrace.connect.cdc;
 
-import io.millrace.connect.cdc.StreamTable.Phase;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,6 +19,9 @@ abstract class Backfill implements AutoCloseable {
 
     final Context context;
     private final List<StreamTable> tables;
+
+    /** The position that the log has to pass before the fetched rows are applied; see {@link Widening}. */
+    private long horizon = StreamTable.NO_HORIZON;
 
     /** What all backfills of a stream need. */
     record Context(Database database, Catalog catalog, StreamState state, TableChecks checks, Runnable onRecords) {}
@@ -82,6 +84,33 @@ abstract class Backfill implements AutoCloseable {
      */
     abstract boolean fetch() throws Exception;
 
+    /** Whether the fetched rows come from the same snapshot of the database as those that were applied last. */
+    boolean continuesSnapshot() {
+        return false;
+    }
+
+    /**
+     * Whether the fetched rows have to wait, because they may be ahead of the log while pipelines read their topic.
+     *
+     * @param cursor null while the log is not read
+     */
+    boolean awaitsLog(@Nullable LogCursor cursor) throws SQLException {
+        if (continuesSnapshot() || tables().stream().allMatch(table -> table.widening == null)) {
+            return false;
+        } else if (cursor == null) {
+            return true;
+        }
+        if (horizon == StreamTable.NO_HORIZON) {
+            horizon = context.catalog().markLog(cursor.position());
+        }
+        cursor.await(horizon);
+        if (cursor.position() < horizon) {
+            return true;
+        }
+        horizon = StreamTable.NO_HORIZON;
+        return false;
+    }
+
     abstract void apply() throws Exception;
 
     /** Records where the copy of one of the database's tables resumes; a null key keeps the previous place. */
@@ -98,16 +127,15 @@ abstract class Backfill implements AutoCloseable {
         }
     }
 
-    /** Deletes the rows that neither the copy nor the log has written. */
+    /** Deletes the rows that neither the copy nor the log has written. A widening has none, since it has missed no change. */
     void finish(StreamTable table) throws InterruptedException {
         StreamState state = context.state();
         StreamTable.Copy copy = table.copy;
-        if (copy != null && table.keyless == null) {
+        if (copy != null && table.keyless == null && table.widening == null) {
             state.write(false);
             state.log.forEachKeyBefore(table.topic, copy.start(), key -> state.deleteUncopied(table, key));
         }
-        table.backfillFailures = 0;
-        table.enter(Phase.CATCHING_UP);
+        table.finishBackfill();
     }
 
     /** Does not wait for a copy to stop. */

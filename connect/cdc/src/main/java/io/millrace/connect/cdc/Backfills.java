@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Starts the {@link Backfill}s that the tables of a stream need, and tries those again that fail. Used by the stream's thread. */
 final class Backfills implements AutoCloseable {
@@ -23,6 +24,9 @@ final class Backfills implements AutoCloseable {
 
     private final Backfill.Context context;
     private final List<Backfill> running = new ArrayList<>();
+
+    /** Those with rows that have been fetched and not applied. */
+    private final Set<Backfill> fetched = new HashSet<>();
 
     Backfills(Backfill.Context context) {
         this.context = context;
@@ -63,7 +67,7 @@ final class Backfills implements AutoCloseable {
         Set<String> names = new HashSet<>(first.sourceNames());
         for (StreamTable other : due) {
             if (first.backfillFailures + other.backfillFailures == 0
-                    && other.phase() == Phase.COPYING
+                    && other.copy != null
                     && Backfill.copyConfig(other).equals(Backfill.copyConfig(first))
                     && Collections.disjoint(names, other.sourceNames())) {
                 batch.add(other);
@@ -74,12 +78,20 @@ final class Backfills implements AutoCloseable {
         return batch;
     }
 
-    /** Applies what has been read; returns whether there was anything. */
-    boolean apply() throws Exception {
+    /**
+     * Applies what has been read; returns whether there was anything.
+     *
+     * @param cursor null while the log is not read
+     */
+    boolean apply(@Nullable LogCursor cursor) throws Exception {
         boolean hasRecords = false;
         for (Backfill backfill : List.copyOf(running)) {
             try {
-                if (fetch(backfill)) {
+                if (!fetched.contains(backfill) && fetch(backfill)) {
+                    fetched.add(backfill);
+                }
+                if (fetched.contains(backfill) && !backfill.awaitsLog(cursor)) {
+                    fetched.remove(backfill);
                     hasRecords = true;
                     backfill.apply();
                 }
@@ -88,6 +100,7 @@ final class Backfills implements AutoCloseable {
             }
             if (backfill.tables().isEmpty()) {
                 running.remove(backfill);
+                fetched.remove(backfill);
                 backfill.close();
             }
         }
@@ -126,5 +139,6 @@ final class Backfills implements AutoCloseable {
             backfill.close();
         }
         running.clear();
+        fetched.clear();
     }
 }

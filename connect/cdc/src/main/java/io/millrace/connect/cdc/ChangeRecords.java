@@ -290,7 +290,11 @@ final class ChangeRecords {
                 ? Catalog.Completion.EXACT
                 : catalog.complete(change.getStruct("source"), key, row, missing);
         if (found != Catalog.Completion.EXACT) {
-            table.mayBeAhead();
+            table.mayBeAhead(missing);
+        }
+        if (found == Catalog.Completion.ROW_IS_GONE && missing.stream().allMatch(table::isAdding)) {
+            row.remove(missing); // the readers of the other columns need this change
+            return true;
         }
         return found != Catalog.Completion.ROW_IS_GONE;
     }

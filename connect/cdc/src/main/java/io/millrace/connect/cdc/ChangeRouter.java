@@ -193,8 +193,9 @@ final class ChangeRouter implements AutoCloseable {
         if (copied == null) {
             return;
         }
+        Predicate<String> isLacked = column -> lacks(row, column) && !table.ignores(column);
         for (String column : table.readColumns()) {
-            if (lacks(row, column)
+            if (isLacked.test(column)
                     && copied.lacking(List.of(column)).isEmpty()
                     && (isCopied || !table.lackedColumns.add(column))) {
                 refuse(
@@ -205,9 +206,9 @@ final class ChangeRouter implements AutoCloseable {
                                 "Its type is not supported, or a 'debezium.column.*' option excludes it. Remove it from the declaration."));
             }
         }
-        table.forget(column -> lacks(row, column));
+        table.forget(isLacked);
         List<String> lacking = table.readColumns().stream()
-                .filter(column -> lacks(row, column) || (table.keyless != null && !copied.equals(table.schema)))
+                .filter(column -> isLacked.test(column) || (table.keyless != null && !copied.equals(table.schema)))
                 .toList();
         if (!lacking.isEmpty()) {
             checks.startOver(table, "a change lacks the values of " + String.join(", ", lacking));

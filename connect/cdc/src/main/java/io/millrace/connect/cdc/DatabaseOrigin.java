@@ -244,7 +244,7 @@ final class DatabaseOrigin implements FeedOrigin {
     }
 
     private static boolean isCurrent(StreamTable table) {
-        return table.isStreamed && table.isAtBoundary() && !table.readers.isEmpty();
+        return table.isStreamed && table.isAtBoundary() && table.widening == null && !table.readers.isEmpty();
     }
 
     /**

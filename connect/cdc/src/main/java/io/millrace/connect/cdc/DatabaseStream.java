@@ -41,6 +41,8 @@ final class DatabaseStream implements AutoCloseable {
     /** Catching up for less than this is not reported. */
     private static final long BRIEF_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    private static final String CATCHING_UP = "is catching up with the database's log";
+
     private final Database database;
     private final Catalog catalog;
     private final StreamState state;
@@ -108,7 +110,7 @@ final class DatabaseStream implements AutoCloseable {
             }
             hasRecords.drainPermits();
             boolean isBusy = log != null && readLog(log);
-            isBusy |= backfills.apply();
+            isBusy |= backfills.apply(log != null && hasConnected ? log.cursor() : null);
             if (log != null && hasConnected) {
                 measureLag(log.cursor());
                 advanceTables(log.cursor());
@@ -196,6 +198,9 @@ final class DatabaseStream implements AutoCloseable {
             table.rollBack();
             table.isStreamed = false;
             table.horizon = StreamTable.NO_HORIZON;
+            if (table.widening != null) {
+                table.widening.horizon = StreamTable.NO_HORIZON;
+            }
         }
     }
 
@@ -257,6 +262,9 @@ final class DatabaseStream implements AutoCloseable {
             clock = null;
         }
         for (StreamTable table : tables) {
+            if (table.isStreamed && table.widening != null && table.widening.horizon <= position) {
+                table.passWidening(state.log);
+            }
             if (table.horizon > position || !table.isStreamed) {
                 continue;
             }
@@ -292,10 +300,12 @@ final class DatabaseStream implements AutoCloseable {
         }
         List<StreamTable> unmarked = new ArrayList<>();
         List<StreamTable> unfilled = new ArrayList<>();
+        List<Widening> widenings = advanceWidenings(looksForWriters, unfilled);
         for (StreamTable table : state.tables()) {
-            boolean isRead = isPublished(table) && !table.readers.isEmpty();
+            boolean isRead = isRead(table);
             Phase phase = table.phase();
-            if (!table.isStreamed || table.horizon != StreamTable.NO_HORIZON || table.backfill != null) {
+            boolean isFilled = table.backfill != null && table.widening == null;
+            if (!table.isStreamed || table.horizon != StreamTable.NO_HORIZON || isFilled) {
                 continue;
             }
             if (phase == Phase.CATCHING_UP) {
@@ -303,7 +313,7 @@ final class DatabaseStream implements AutoCloseable {
             } else if (phase == Phase.WAITING
                     && isRead
                     && (table.schema != null || !table.selection.copies())
-                    && !awaitsReaders(table, looksForWriters)
+                    && !awaitsReaders(table, table.nanosInPhase(), looksForWriters)
                     && haveWritersEnded(table, looksForWriters)) {
                 unmarked.add(table);
             } else if (phase == Phase.DRAINING && table.awaitsNewReader()) {
@@ -317,11 +327,12 @@ final class DatabaseStream implements AutoCloseable {
             }
         }
         boolean readsClock = clock == null && System.nanoTime() - clockDueNanos >= 0 && state.log.needsTime();
-        if (readsClock || !unmarked.isEmpty()) {
+        if (readsClock || !unmarked.isEmpty() || !widenings.isEmpty()) {
             long timeMillis = readsClock ? catalog.clockMillis() : 0;
             long position = catalog.markLog(cursor.position());
             cursor.await(position);
             unmarked.forEach(table -> table.horizon = position);
+            widenings.forEach(widening -> widening.horizon = position);
             if (readsClock) {
                 clock = new Clock(timeMillis, position);
                 clockDueNanos = System.nanoTime() + CLOCK_INTERVAL_NANOS;
@@ -333,10 +344,33 @@ final class DatabaseStream implements AutoCloseable {
         backfills.start(unfilled);
     }
 
-    private boolean awaitsReaders(StreamTable table, boolean looks) {
-        return !table.keepsAllColumns()
-                && table.nanosInPhase() < PLANNING_NANOS
-                && (!looks || state.log.expectsReaders());
+    /**
+     * Returns the widenings that need a horizon. Their tables have been published all along, so no open transaction is waited for.
+     *
+     * @param unfilled gets the tables that need a backfill
+     */
+    private List<Widening> advanceWidenings(boolean looks, List<StreamTable> unfilled) {
+        List<Widening> unmarked = new ArrayList<>();
+        for (StreamTable table : state.tables()) {
+            Widening widening = table.widening;
+            if (widening == null || widening.horizon != StreamTable.NO_HORIZON || !table.isStreamed || !isRead(table)) {
+                continue;
+            }
+            if (widening.phase() == Phase.COPYING) {
+                unfilled.add(table);
+            } else if (widening.phase() == Phase.CATCHING_UP || !awaitsReaders(table, widening.nanosInPhase(), looks)) {
+                unmarked.add(widening);
+            }
+        }
+        return unmarked;
+    }
+
+    private static boolean isRead(StreamTable table) {
+        return isPublished(table) && !table.readers.isEmpty();
+    }
+
+    private boolean awaitsReaders(StreamTable table, long waitedNanos, boolean looks) {
+        return !table.keepsAllColumns() && waitedNanos < PLANNING_NANOS && (!looks || state.log.expectsReaders());
     }
 
     /** The changes that a transaction made before its table was published are not in the log, so a backfill has to see them. */
@@ -355,30 +389,39 @@ final class DatabaseStream implements AutoCloseable {
     }
 
     private void report(StreamTable table) {
-        String progress = table.readers.isEmpty() ? null : progress(table);
-        if (progress != null && table.progress != null && table.progress.takeLogTurn(System.nanoTime())) {
-            LOG.info("Table {} {}.", table.name(), progress);
+        String ofAll = table.readers.isEmpty() ? null : progress(table);
+        String ofWidening = table.widening == null ? ofAll : progress(table, table.widening);
+        if (ofWidening != null && table.progress != null && table.progress.takeLogTurn(System.nanoTime())) {
+            LOG.info("Table {} {}.", table.name(), ofWidening);
         }
         for (TableReader reader : table.readers) {
+            boolean isHeldBack = table.holdsBack(reader);
+            String progress = isHeldBack ? ofWidening : ofAll;
             reader.reader()
                     .reportProgress(
                             progress == null ? null : "Table " + reader.table().name() + " " + progress + ".");
             reader.reader().reportLag(state.lag.millis());
-            if (hasConnected && table.isStreamed && table.phase() == Phase.CURRENT && !table.isPartial) {
+            if (hasConnected && table.isStreamed && table.phase() == Phase.CURRENT && !table.isPartial && !isHeldBack) {
                 reader.reader().admit();
             }
         }
     }
 
+    private static String progress(StreamTable table, Widening widening) {
+        return widening.phase() == Phase.CATCHING_UP ? CATCHING_UP : copyProgress(table);
+    }
+
+    private static String copyProgress(StreamTable table) {
+        return table.progress == null
+                ? "is waiting for its turn to be copied"
+                : "is being copied from the database: " + table.progress.text(table.copiedRows, System.nanoTime());
+    }
+
     private @Nullable String progress(StreamTable table) {
         return switch (table.phase()) {
             case CURRENT -> null;
-            case CATCHING_UP -> table.nanosInPhase() < BRIEF_NANOS ? null : "is catching up with the database's log";
-            case COPYING ->
-                table.progress == null
-                        ? "is waiting for its turn to be copied"
-                        : "is being copied from the database: "
-                                + table.progress.text(table.copiedRows, System.nanoTime());
+            case CATCHING_UP -> table.nanosInPhase() < BRIEF_NANOS ? null : CATCHING_UP;
+            case COPYING -> copyProgress(table);
             case IMPORTED, DRAINING -> "is moving to the stream of its database";
             case WAITING -> {
                 if (table.inspection != null && !isPublished(table)) {

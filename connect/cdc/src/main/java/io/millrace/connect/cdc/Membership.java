@@ -148,7 +148,7 @@ final class Membership {
                     before.phase() == Phase.CURRENT && table.keyless == null ? StreamState.offsetOf(stored) : null;
             table.former = new StreamTable.Former(former.names(), offset);
             if (offset != null) {
-                table.schema = before.schema();
+                table.schema = before.completeSchema();
                 table.keep(before.kept());
                 table.enter(Phase.IMPORTED);
             }

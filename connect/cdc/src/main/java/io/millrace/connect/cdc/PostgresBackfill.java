@@ -30,6 +30,12 @@ final class PostgresBackfill extends Backfill {
         return fetched != null;
     }
 
+    /** One {@code COPY} reads each table of the database. */
+    @Override
+    boolean continuesSnapshot() {
+        return Objects.requireNonNull(fetched).source().equals(inspectedSource);
+    }
+
     @Override
     void apply() throws Exception {
         PostgresCopy.Rows rows = Objects.requireNonNull(fetched);

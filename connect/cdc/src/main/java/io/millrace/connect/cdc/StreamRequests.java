@@ -44,7 +44,7 @@ final class StreamRequests implements AutoCloseable {
                 return;
             }
             // The log also advances while a table waits for a lock.
-            long now = table.phase() == StreamTable.Phase.WAITING || table.phase() == StreamTable.Phase.COPYING
+            long now = table.phase() == StreamTable.Phase.WAITING || table.copy != null
                     ? table.copiedRows
                     : cursor.position();
             if (now != progress) {

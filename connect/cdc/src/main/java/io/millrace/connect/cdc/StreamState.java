@@ -34,6 +34,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamState {
     private static final int VERSION = 1;
+
+    /** Stored only during a {@link Widening}, whose columns an earlier release would take for complete. */
+    private static final int VERSION_WITH_WIDENING = 2;
+
     private static final ObjectMapper JSON = Json.mapper();
     private static final long MAX_PENDING_BYTES = 16L << 20;
 
@@ -87,7 +91,7 @@ final class StreamState {
         Tables tables = stored.tables() == null
                 ? new Tables(VERSION, null, Map.of())
                 : parse(stored.tables(), JSON.readerFor(Tables.class));
-        if (tables.version() > VERSION) {
+        if (tables.version() > VERSION_WITH_WIDENING) {
             throw new MillraceException(
                     ErrorCode.DATA,
                     "a newer release of Millrace has written this table's stream",
@@ -196,7 +200,8 @@ final class StreamState {
         if (now.isEmpty() && storedTables.names() == null) {
             return; // no table has ever joined
         }
-        Tables state = new Tables(VERSION, names, now);
+        boolean isWidening = now.values().stream().anyMatch(table -> table.widening() != null);
+        Tables state = new Tables(isWidening ? VERSION_WITH_WIDENING : VERSION, names, now);
         boolean hasNewTables = !state.equals(storedTables);
         boolean hasNewOffset = !Objects.equals(offset, storedOffset);
         if (!hasNewTables) {

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A copy runs beside the log, at no particular position in it. That is exact because every event has the whole row. A key that the log
  * changes during the copy keeps the log's row, and any other key has the same row throughout. So once the log has passed the end of the
- * copy, the topic equals the table.
+ * copy, the topic equals the table. A copy that only adds columns is a {@link Widening}.
  */
 final class StreamTable {
     static final long NO_HORIZON = Long.MAX_VALUE;
@@ -76,6 +76,7 @@ final class StreamTable {
     /**
      * @param id see {@link FeedStream#open}
      * @param kept see {@link StreamTable#kept}
+     * @param widening null unless columns are being added; the schema has them already
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     record Stored(
@@ -88,18 +89,28 @@ final class StreamTable {
             boolean hasOutdatedKeys,
             @Nullable String gap,
 
-            @Nullable Set<String> kept) {
+            @Nullable Set<String> kept,
+            Widening.@Nullable Stored widening) {
         static Stored ofNew(String id, Selection selection) {
-            return new Stored(id, selection, Phase.WAITING, null, null, null, false, null, null);
+            return new Stored(id, selection, Phase.WAITING, null, null, null, false, null, null, null);
+        }
+
+        /** Without the columns that are being added. */
+        @Nullable
+        CopiedSchema completeSchema() {
+            return schema == null || widening == null ? schema : schema.without(widening.columns()::contains);
         }
 
         StoredColumns columns(List<String> needed) {
-            List<String> lacking = schema != null
-                    ? schema.lacking(needed)
+            CopiedSchema complete = completeSchema();
+            List<String> lacking = complete != null
+                    ? complete.lacking(needed)
                     : needed.stream()
                             .filter(column -> kept != null && !kept.contains(column))
                             .toList();
-            return new StoredColumns(lacking, kept != null, phase == Phase.WAITING || phase == Phase.COPYING);
+            boolean isAdding = widening != null && !Collections.disjoint(needed, widening.columns());
+            return new StoredColumns(
+                    lacking, kept != null || isAdding, isAdding || phase == Phase.WAITING || phase == Phase.COPYING);
         }
     }
 
@@ -116,6 +127,10 @@ final class StreamTable {
 
     @Nullable
     Copy copy;
+
+    /** Only while the table is current or catching up. It owns the {@link #copy} and the {@link #backfill}. */
+    @Nullable
+    Widening widening;
 
     @Nullable
     Former former;
@@ -213,6 +228,8 @@ final class StreamTable {
         this.phase = stored.phase();
         this.schema = stored.schema();
         this.copy = stored.copy();
+        Widening.Stored added = stored.widening();
+        this.widening = added == null ? null : new Widening(added.columns(), added.phase());
         this.former = stored.former();
         this.hasOutdatedKeys = stored.hasOutdatedKeys();
         this.gap = stored.gap();
@@ -224,7 +241,8 @@ final class StreamTable {
 
     Stored stored() {
         Phase resumed = isPartial && phase == Phase.CURRENT ? Phase.CATCHING_UP : phase;
-        return new Stored(id, selection, resumed, schema, copy, former, hasOutdatedKeys, gap, kept);
+        Widening.Stored added = widening == null ? null : widening.stored();
+        return new Stored(id, selection, resumed, schema, copy, former, hasOutdatedKeys, gap, kept, added);
     }
 
     /** For messages. */
@@ -294,6 +312,7 @@ final class StreamTable {
     /** Whether no query can need a copy. */
     boolean hasAllColumns() {
         return kept == null
+                && widening == null
                 && (schema == null
                         || inspection == null
                         || schema.lacking(CopiedSchema.of(inspection.tables())
@@ -354,6 +373,71 @@ final class StreamTable {
         schema = CopiedSchema.of(sources).without(column -> !keeps(column));
     }
 
+    /** Whether a copy could add what the topic lacks without a running pipeline noticing it. */
+    boolean canWiden() {
+        CopiedSchema complete = stored().completeSchema();
+        return (phase == Phase.CURRENT || phase == Phase.CATCHING_UP)
+                && keyless == null
+                && selection.copies()
+                && selection.follows()
+                && complete != null
+                && complete.lacking(selection.key()).isEmpty()
+                && readers.stream()
+                        .filter(reader -> reader.reader().isAdmitted())
+                        .allMatch(reader -> complete.lacking(reader.columns()).isEmpty());
+    }
+
+    /** Starts to add all kept and read columns that the topic lacks. A widening in progress starts again with them. */
+    void widen() {
+        CopiedSchema complete = Objects.requireNonNull(stored().completeSchema());
+        planCopy(Objects.requireNonNull(inspection).tables());
+        restarts++;
+        enterWidening(complete.lacking(Objects.requireNonNull(schema).columns().keySet()), Phase.WAITING);
+    }
+
+    private void enterWidening(Collection<String> columns, Phase next) {
+        widening = new Widening(columns, next);
+        endCopy();
+    }
+
+    /** Ends a phase of the widening whose horizon the log has passed. */
+    void passWidening(FeedStream log) {
+        Widening passed = Objects.requireNonNull(widening);
+        if (passed.phase() == Phase.WAITING) {
+            enterWidening(passed.columns(), Phase.COPYING);
+            copy = new Copy(log.end(topic), Map.of(), false, 0);
+            rowSchemas.clear(); // the next change is checked for the new columns
+        } else {
+            widening = null;
+        }
+    }
+
+    /** The backfill has read all rows. */
+    void finishBackfill() {
+        backfillFailures = 0;
+        if (widening == null) {
+            enter(Phase.CATCHING_UP);
+        } else {
+            largeRows.close(); // it has the narrower rows
+            enterWidening(widening.columns(), Phase.CATCHING_UP);
+        }
+    }
+
+    /** Whether a column is being added. */
+    boolean isAdding(String column) {
+        return widening != null && widening.columns().contains(column);
+    }
+
+    /** Whether the log's values of a column do not count yet, because they may be from before its DDL. */
+    boolean ignores(String column) {
+        return widening != null && widening.phase() == Phase.WAITING && isAdding(column);
+    }
+
+    /** Whether a reader has to wait for the widening. */
+    boolean holdsBack(TableReader reader) {
+        return widening != null && reader.columns().stream().anyMatch(this::isAdding);
+    }
+
     /** Frees what it keeps for a running stream. */
     void release() {
         largeRows.close();
@@ -381,9 +465,10 @@ final class StreamTable {
         isPostponed = false;
         horizon = NO_HORIZON;
         writers = null;
-        copy = null;
-        copiedRows = 0;
-        setBackfill(null);
+        widening = next == Phase.WAITING ? null : widening;
+        if (widening == null) {
+            endCopy();
+        }
         if (next == Phase.WAITING) {
             restarts++;
 
@@ -392,6 +477,12 @@ final class StreamTable {
             clearOpen();
             rowSchemas.clear();
         }
+    }
+
+    private void endCopy() {
+        copy = null;
+        copiedRows = 0;
+        setBackfill(null);
     }
 
     /** Whether the topic holds a state that the database had at the last boundary. */
@@ -408,9 +499,12 @@ final class StreamTable {
         return isStreamed && phase != Phase.WAITING && (selection.follows() || phase != Phase.CURRENT);
     }
 
-    /** A row was completed with values that may be newer than its change. */
-    void mayBeAhead() {
-        if (phase == Phase.CURRENT) {
+    /** A row was completed with values of these columns that may be newer than its change. */
+    void mayBeAhead(Collection<String> columns) {
+        if (widening != null && columns.stream().allMatch(this::isAdding)) {
+            // In the earlier phases, the horizon of the last one is still to be set.
+            widening.horizon = widening.phase() == Phase.CATCHING_UP ? NO_HORIZON : widening.horizon;
+        } else if (phase == Phase.CURRENT) {
             enter(Phase.CATCHING_UP);
         } else if (phase == Phase.CATCHING_UP) {
             horizon = NO_HORIZON;

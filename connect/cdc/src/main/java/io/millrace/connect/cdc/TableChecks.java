@@ -125,13 +125,14 @@ final class TableChecks {
             Set<String> added = new TreeSet<>(table.stored()
                     .columns(List.copyOf(requested.getOrDefault(table.topic, Set.of())))
                     .lacking());
+            added.removeIf(table::isAdding);
             added.retainAll(
                     CopiedSchema.of(Objects.requireNonNull(table.inspection).tables())
                             .columns()
                             .keySet());
             if (!added.isEmpty() && !table.readers.isEmpty()) {
-                startOver(table, "a query reads " + String.join(", ", added));
                 table.keepAlso(added);
+                addColumns(table, "a query reads " + String.join(", ", added));
             }
         }
         state.write(false);
@@ -217,7 +218,9 @@ final class TableChecks {
         Conversions conversions = new Conversions(read, now.tables());
         List<Finding> warnings = new ArrayList<>(catalog.warnings());
 
-        Optional.ofNullable(table.backfillFailure).ifPresent(warnings::add);
+        if (table.backfillFailure != null && (table.widening == null || table.holdsBack(reader))) {
+            warnings.add(table.backfillFailure);
+        }
         Optional.ofNullable(table.postponement()).ifPresent(warnings::add);
         Optional.ofNullable(state.lag.warning()).ifPresent(warnings::add);
         reader.reader().warn(warnings.isEmpty() ? null : Finding.error(warnings, read.name()));
@@ -271,12 +274,35 @@ final class TableChecks {
         if (table.phase() == Phase.IMPORTED) {
             return; // the former stream's log was checked instead
         }
-        String reason =
-                table.phase() == Phase.WAITING && table.schema == null ? null : whyOutdated(table, now, catalog);
+        CopiedSchema before = table.schema;
+        boolean isPlanned = table.phase() != Phase.WAITING || before != null;
+        String reason = isPlanned ? whyOutdated(table, now, catalog) : null;
         if (table.isCopiedAtEachStart() && copiedAtStart.add(table.topic) && table.phase() == Phase.CURRENT) {
             reason = "'debezium.snapshot.mode' is 'always'";
         }
+        String lack = isPlanned ? whyLacking(table) : null;
         if (reason != null) {
+            startOver(table, reason);
+        } else if (lack != null && hasLostReadColumn(table, before)) {
+            startOver(table, lack); // the log may still have changes from before the column's DDL
+        } else if (lack != null) {
+            addColumns(table, lack);
+        } else if (table.widening != null && !table.canWiden()) {
+            startOver(table, "a running pipeline reads a column that is being added");
+        }
+    }
+
+    private static boolean hasLostReadColumn(StreamTable table, @Nullable CopiedSchema before) {
+        Set<String> read = table.readColumns();
+        return before == null || table.schema == null || !before.lacking(read).equals(table.schema.lacking(read));
+    }
+
+    /** Has a table copied with the columns that it lacks, if possible while its running pipelines continue. */
+    private void addColumns(StreamTable table, String reason) {
+        if (table.canWiden()) {
+            LOG.info("Table {} is copied again: {}. Its other readers continue.", table.name(), reason);
+            table.widen();
+        } else {
             startOver(table, reason);
         }
     }
@@ -310,11 +336,12 @@ final class TableChecks {
             if (lost == null && old.awaitRelease().isEmpty()) {
                 lost = old.whyDiverged(Objects.requireNonNull(former.offset()));
             }
-            return lost != null ? lost : whyOutdated(table, old.inspect(table.selection), old);
+            String reason = lost != null ? lost : whyOutdated(table, old.inspect(table.selection), old);
+            return reason != null ? reason : whyLacking(table);
         }
     }
 
-    /** Why the topic no longer has what its readers declare; null if it does. */
+    /** Why the topic no longer has the table's rows; null if it does. It also updates the table's schema. */
     private @Nullable String whyOutdated(StreamTable table, Inspection now, Catalog asked)
             throws SQLException, InterruptedException {
         if (!table.selection.copies()) {
@@ -329,10 +356,15 @@ final class TableChecks {
         }
         CopiedSchema.Update update = copied.update(now.tables(), asked);
         table.schema = update.schema();
-        List<String> lacking = update.schema().lacking(table.readColumns());
-        if (update.reason() != null || now.gap() != null) {
-            return update.reason() != null ? update.reason() : now.gap();
+        return update.reason() != null ? update.reason() : now.gap();
+    }
+
+    /** Why the rows in the topic do not have the columns that its readers need; null if they do. */
+    private static @Nullable String whyLacking(StreamTable table) {
+        if (!table.selection.copies() || table.schema == null) {
+            return null;
         }
+        List<String> lacking = table.schema.lacking(table.readColumns());
         if (!table.keepsAllColumns() && table.needsAllColumns()) {
             return "'" + DatabaseOptions.COLUMNS.key() + "' is 'all' now";
         } else if (!lacking.stream().allMatch(table::keeps)) {

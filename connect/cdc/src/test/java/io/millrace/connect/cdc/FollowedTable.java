@@ -39,6 +39,7 @@ final class FollowedTable implements AutoCloseable {
     private final KafkaConsumer<byte[], byte[]> log;
     private final Map<String, Map<String, Object>> rows = new TreeMap<>();
     private final Set<String> wentBack = new TreeSet<>();
+    private final Set<Integer> sums = new TreeSet<>();
     private final Queue<ConsumerRecord<byte[], byte[]>> unapplied = new ArrayDeque<>();
     private final TopicPartition partition;
     private final Map<String, String> records = new HashMap<>();
@@ -129,6 +130,11 @@ final class FollowedTable implements AutoCloseable {
                 rows.put(changed, JSON.readValue(event.value(), new TypeReference<>() {}));
             }
         }
+        if (!before.isEmpty()) {
+            sums.add(rows.values().stream()
+                    .mapToInt(row -> row.get("n") instanceof Integer n ? n : 0)
+                    .sum());
+        }
         before.forEach((key, row) -> {
             if (row != null
                     && rows.containsKey(key)
@@ -157,6 +163,11 @@ final class FollowedTable implements AutoCloseable {
     /** Keys whose column {@code n} got smaller at some time. */
     Set<String> wentBack() {
         return wentBack;
+    }
+
+    /** Those that column {@code n} has had at boundaries. */
+    Set<Integer> sums() {
+        return sums;
     }
 
     Map<String, Object> row(String key) {

@@ -54,6 +54,7 @@ class StreamStateTest {
                                 new StreamTable.Former(Map.of("slot.name", "millrace_orders"), Map.of("lsn", 7L)),
                                 false,
                                 null,
+                                null,
                                 null)));
     }
 
@@ -77,6 +78,20 @@ class StreamStateTest {
                         .values())
                 .extracting(table -> table.columns(List.of("id", "note")))
                 .containsExactly(new StoredColumns(List.of("note"), true, true));
+    }
+
+    @Test
+    void onlyTheColumnsOfAWideningAreLacking() {
+        String tables = TABLES.replace("\"version\":1", "\"version\":2")
+                .replace("COPYING", "CURRENT")
+                .replace("{\"id\":\"5f0c2b9e\"}", "{\"id\":\"5f0c2b9e\",\"note\":\"0cc175b9\"}")
+                .replace("\"gap\":null", "\"gap\":null,\"widening\":{\"columns\":[\"note\"],\"phase\":\"COPYING\"}");
+        StreamTable.Stored table = StreamState.tablesOf(new FeedStream.Stored(null, tables))
+                .tables()
+                .get("millrace.feed.orders");
+
+        assertThat(table.columns(List.of("id", "note"))).isEqualTo(new StoredColumns(List.of("note"), true, true));
+        assertThat(table.columns(List.of("id"))).isEqualTo(StoredColumns.COMPLETE);
     }
 
     @Test
@@ -109,7 +124,7 @@ class StreamStateTest {
 
     @Test
     void aNewerVersionIsRefused() {
-        assertThatThrownBy(() -> StreamState.tablesOf(new FeedStream.Stored(null, "{\"version\":2,\"tables\":{}}")))
+        assertThatThrownBy(() -> StreamState.tablesOf(new FeedStream.Stored(null, "{\"version\":3,\"tables\":{}}")))
                 .hasMessageContaining("a newer release");
     }
 }

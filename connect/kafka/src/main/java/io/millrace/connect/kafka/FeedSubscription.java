@@ -197,7 +197,8 @@ final class FeedSubscription implements FeedReader {
         return failure.isDone();
     }
 
-    private boolean isAdmitted() {
+    @Override
+    public boolean isAdmitted() {
         return admission.getCount() == 0 && !isHeldBack();
     }
 
