@@ -14,7 +14,6 @@
 
   <properties>
     <verify.bytecode>+</verify.bytecode>
-    <tpch.version>1.2</tpch.version>
     <tpcds.version>1.4</tpcds.version>
     <spark.version>4.0.2</spark.version>
   </properties>
@@ -147,7 +146,6 @@
     <dependency>
       <groupId>io.trino.tpch</groupId>
       <artifactId>tpch</artifactId>
-      <version>${tpch.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

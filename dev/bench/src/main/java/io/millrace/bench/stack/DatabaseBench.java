@@ -21,14 +21,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Imports a {@link ShopDatabase}, keeps its views current through transactions and a restart, and compares them with PostgreSQL's. */
+/** Imports a {@link DatabaseWorkload}, keeps its views current through transactions and a restart, and compares them with PostgreSQL's. */
 public final class DatabaseBench {
     private static final String PROCESS = "server";
     private static final int SETTLING_SECONDS = 5;
 
     private final Settings settings;
     private final Consumer<String> progress;
-    private final ShopDatabase shop;
+    private final SourceDatabase database;
     private final MillraceServer server;
     private final ViewWatcher watcher;
     private final Path folder;
@@ -41,7 +41,7 @@ public final class DatabaseBench {
      * @param postgres the folder with PostgreSQL's programs; null to look for it
      */
     public record Settings(
-            int orders,
+            DatabaseWorkload workload,
             int rate,
             int seconds,
             Duration timeout,
@@ -62,13 +62,13 @@ public final class DatabaseBench {
     }
 
     private DatabaseBench(
-            Settings settings, Consumer<String> progress, ShopDatabase shop, MillraceServer server, Path folder)
+            Settings settings, Consumer<String> progress, SourceDatabase database, MillraceServer server, Path folder)
             throws SQLException {
         this.settings = settings;
         this.progress = progress;
-        this.shop = shop;
+        this.database = database;
         this.server = server;
-        this.watcher = new ViewWatcher(server, shop.views(), settings.timeout());
+        this.watcher = new ViewWatcher(server, database.views(), settings.timeout());
         this.folder = folder;
     }
 
@@ -89,10 +89,13 @@ public final class DatabaseBench {
                     "timezone=UTC",
                     "log_timezone=UTC");
             try (Connection connection = postgres.connect()) {
-                progress.accept("PostgreSQL: creating the shop ...");
-                ShopDatabase shop = new ShopDatabase(connection, settings.orders());
-                shop.create();
-                return new DatabaseBench(settings, progress, shop, server, folder).measure(postgres);
+                progress.accept("PostgreSQL: creating " + settings.workload().name() + " ...");
+                SourceDatabase database = switch (settings.workload()) {
+                    case DatabaseWorkload.Shop(int orders) -> new ShopDatabase(connection, orders);
+                    case DatabaseWorkload.Tpch(double scale) -> new TpchDatabase(connection, scale);
+                };
+                database.create();
+                return new DatabaseBench(settings, progress, database, server, folder).measure(postgres);
             }
         } finally {
             FileTrees.delete(folder);
@@ -100,12 +103,12 @@ public final class DatabaseBench {
     }
 
     private DatabaseResult measure(LocalPostgres postgres) throws IOException, SQLException, InterruptedException {
-        long databaseBytes = shop.bytes();
+        long databaseBytes = database.bytes();
         progress.accept("PostgreSQL: COPY and CREATE MATERIALIZED VIEW ...");
         Reading idle = Reading.of(postgres.process());
-        shop.copy();
+        database.copy();
         Reading copied = Reading.of(postgres.process());
-        shop.materialize();
+        database.materialize();
         Reading materialized = Reading.of(postgres.process());
         Cost reference = materialized.since(idle);
 
@@ -114,7 +117,9 @@ public final class DatabaseBench {
         Reading launched = launch();
         watcher.awaitListed();
         Reading started = Reading.of(server.process());
-        Cost firstLoad = whenCurrent().since(started);
+        Cost untilCurrent = whenCurrent().since(started);
+        watcher.awaitSnapshots();
+        Cost firstLoad = Reading.of(server.process()).since(started);
 
         progress.accept("Millrace: transactions ...");
         commitSteadily(); // warms up the code for updates
@@ -127,15 +132,17 @@ public final class DatabaseBench {
         server.stop();
         Reading relaunched = launch();
         Cost restart = whenCurrent().since(relaunched);
-        shop.commitNext(); // only further changes show whether the restored state is right
-        shop.commitNext();
+        database.commitNext(); // only further changes show whether the restored state is right
+        database.commitNext();
         watcher.awaitCurrent();
         long rows = compare("after the restart");
         return new DatabaseResult(
-                settings.orders(),
+                settings.workload().name(),
+                database.orders(),
                 databaseBytes,
                 reference,
                 started.since(launched),
+                untilCurrent,
                 firstLoad,
                 footprint,
                 steady,
@@ -147,10 +154,13 @@ public final class DatabaseBench {
     }
 
     private List<DatabaseResult.Read> reads(LocalPostgres postgres) throws SQLException {
+        if (!(settings.workload() instanceof DatabaseWorkload.Shop(int orders))) {
+            return List.of();
+        }
         progress.accept("Reads ...");
         try (Connection ours = server.connect();
                 Connection theirs = postgres.connect()) {
-            return new ShopReads(settings.orders(), settings.seconds())
+            return new ShopReads(orders, settings.seconds())
                     .measure(
                             new ShopReads.Server(
                                     ours, () -> Reading.of(server.process()).cpuMillis()),
@@ -179,7 +189,7 @@ public final class DatabaseBench {
         for (long i = 1; i <= count; i++) {
             TimeUnit.NANOSECONDS.sleep(
                     before.nanos() + TimeUnit.SECONDS.toNanos(i) / settings.rate() - System.nanoTime());
-            shop.commitNext();
+            database.commitNext();
         }
         double seconds = (System.nanoTime() - before.nanos()) / 1e9;
         Cost all = whenCurrent().since(before);
@@ -191,7 +201,7 @@ public final class DatabaseBench {
         int count = 2 * settings.seconds();
         Reading before = Reading.of(server.process());
         for (int i = 0; i < count; i++) {
-            shop.commitPurchase();
+            database.commitPurchase();
             watcher.awaitCurrent();
         }
         Reading changed = Reading.of(server.process());
@@ -214,7 +224,16 @@ public final class DatabaseBench {
                 new ProcessTrees(Map.of(PROCESS, server.process()))
                         .memoryBytes()
                         .getOrDefault(PROCESS, 0L),
-                diskBytes());
+                diskBytes() + unnamedBytes(memory));
+    }
+
+    /** The page files of shared tables have no name in the file system. */
+    private static long unnamedBytes(JsonNode memory) {
+        return memory.path("owners")
+                .valueStream()
+                .filter(owner -> owner.path("part").asText().equals("shared rows"))
+                .mapToLong(owner -> owner.path("diskBytes").asLong())
+                .sum();
     }
 
     /** Java cannot tell how many blocks a file has, and Kafka's indexes are large sparse files. */
@@ -234,8 +253,8 @@ public final class DatabaseBench {
         progress.accept("Comparing all rows " + when + " ...");
         long rows = 0;
         try (Connection connection = server.connect()) {
-            for (String view : shop.views()) {
-                RowDigest expected = shop.rowsOf(view);
+            for (String view : database.views()) {
+                RowDigest expected = database.rowsOf(view);
                 RowDigest found = RowDigest.of(connection, view);
                 if (!found.equals(expected)) {
                     differences.add(

@@ -9,16 +9,20 @@ import java.util.stream.Collectors;
  *
  * @param postgresLoad its {@code COPY} and {@code CREATE MATERIALIZED VIEW}
  * @param start until the server lists all views
- * @param firstLoad from then until they are current
+ * @param untilCurrent from then until they are current
+ * @param firstLoad the same until each also has a snapshot
  * @param restart after an orderly stop, from the start of the process until all views are current
+ * @param reads empty if the workload has none
  * @param comparedRows in the last of the comparisons
  * @param differences empty if all views had PostgreSQL's rows
  */
 public record DatabaseResult(
-        int orders,
+        String workload,
+        long orders,
         long databaseBytes,
         Cost postgresLoad,
         Cost start,
+        Cost untilCurrent,
         Cost firstLoad,
         Footprint footprint,
         Steady steady,
@@ -38,7 +42,7 @@ public record DatabaseResult(
      *
      * @param stateBytes the state and tables that are in memory
      * @param residentBytes of the whole process; 0 where the system does not say
-     * @param diskBytes the project's folder and spilled files
+     * @param diskBytes the project's folder, spilled files and the pages of shared tables
      */
     public record Footprint(long stateBytes, long budgetBytes, long residentBytes, long diskBytes) {}
 
@@ -77,10 +81,10 @@ public record DatabaseResult(
         return String.format(
                 Locale.ROOT,
                 """
-                database      %,d orders, %,d MB
+                database      %s: %,d orders, %,d MB
                 PostgreSQL    %s for COPY and CREATE MATERIALIZED VIEW
                 start         %s
-                first load    %s: %,.1f times PostgreSQL's CPU time
+                first load    %s: %,.1f times PostgreSQL's CPU time; current after %s
                 memory        %,d MB of state and tables, of a budget of %,d MB; %,d MB resident
                 disk          %,d MB: %,.1f times the database
                 transactions  %,d at %,.1f a second, %,.1f CPU ms each; current %,.1f s after the last
@@ -89,12 +93,14 @@ public record DatabaseResult(
                 reads         %s
                 rows          %,d compared, %s
                 """,
+                workload,
                 orders,
                 databaseBytes >> 20,
                 postgresLoad.text(),
                 start.text(),
                 firstLoad.text(),
                 firstLoad.cpuSeconds() / postgresLoad.cpuSeconds(),
+                untilCurrent.text(),
                 footprint.stateBytes() >> 20,
                 footprint.budgetBytes() >> 20,
                 footprint.residentBytes() >> 20,
@@ -106,7 +112,9 @@ public record DatabaseResult(
                 steady.catchUpSeconds(),
                 purchase.text(),
                 restart.text(),
-                reads.stream().map(Read::text).collect(Collectors.joining("\n" + " ".repeat(14))),
+                reads.isEmpty()
+                        ? "none in this workload"
+                        : reads.stream().map(Read::text).collect(Collectors.joining("\n" + " ".repeat(14))),
                 comparedRows,
                 differences.isEmpty() ? "all equal" : "not all equal");
     }

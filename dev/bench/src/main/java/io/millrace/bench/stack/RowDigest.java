@@ -1,6 +1,8 @@
 package io.millrace.bench.stack;
 
+import io.millrace.plan.type.Type;
 import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -43,12 +45,14 @@ record RowDigest(long rows, long sum) {
         return digest;
     }
 
-    /** The trailing zeros of a number do not count. */
+    /** The trailing zeros of a number do not count, nor the digits of a quotient that PostgreSQL has beyond Millrace's. */
     RowDigest with(List<? extends @Nullable Object> row) {
         StringBuilder encoded = new StringBuilder();
         for (Object value : row) {
             String text = value instanceof BigDecimal number
-                    ? number.stripTrailingZeros().toPlainString()
+                    ? number.setScale(Type.FREE_SCALE, RoundingMode.HALF_UP)
+                            .stripTrailingZeros()
+                            .toPlainString()
                     : String.valueOf(value);
             encoded.append(value == null ? -1 : text.length()).append(':').append(text);
         }

@@ -48,6 +48,18 @@ final class ViewWatcher {
         }
     }
 
+    /** Returns when the pipeline of each view has written a snapshot. */
+    void awaitSnapshots() throws IOException, InterruptedException {
+        await(
+                "/api/pipelines",
+                answer -> answer.findParents("name").stream()
+                        .filter(pipeline -> pipeline.hasNonNull("snapshot"))
+                        .map(pipeline -> pipeline.path("name").asText())
+                        .toList()
+                        .containsAll(views),
+                deadline());
+    }
+
     JsonNode memory() throws IOException, InterruptedException {
         return await("/api/memory", answer -> true, deadline());
     }
@@ -77,12 +89,13 @@ final class ViewWatcher {
                 throw failure(
                         "The views were not ready within " + timeout.toSeconds() + " seconds. GET " + path + " gave: "
                                 + last,
-                        "Raise --timeout or --heap, or lower --orders.");
+                        "Raise --timeout or --heap, or lower --orders or --scale.");
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
         throw failure(
-                "Millrace has ended during the benchmark.", "If it ran out of memory, raise --heap or lower --orders.");
+                "Millrace has ended during the benchmark.",
+                "If it ran out of memory, raise --heap or lower --orders or --scale.");
     }
 
     private MillraceException failure(String message, String hint) throws IOException {
