@@ -1,6 +1,5 @@
 package io.millrace.spill;
 
-import io.millrace.base.DiskSpace;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import java.io.IOException;
@@ -64,20 +63,18 @@ public final class PageFile implements AutoCloseable {
 
     /** The extent is written first, since a store into a hole of a full disk would be a crash and not an exception. */
     private void extend() throws IOException {
-        int bytes = (int) Math.max(MIN_EXTENT_BYTES, Math.min(MAX_EXTENT_BYTES, Long.highestOneBit(sizeBytes / 4)));
-        if (bytes > MIN_EXTENT_BYTES && DiskSpace.of(directory).isCritical()) {
-            throw new IOException("the disk is filled to its reserve");
-        }
+        long offset = sizeBytes;
+        int bytes = (int) Math.max(MIN_EXTENT_BYTES, Math.min(MAX_EXTENT_BYTES, Long.highestOneBit(offset / 4)));
         FileChannel file = channel == null ? create() : channel;
         channel = file;
-        for (long end = sizeBytes; end < sizeBytes + bytes; ) {
-            end += file.write(ZEROS.slice(0, (int) Math.min(MIN_EXTENT_BYTES, sizeBytes + bytes - end)), end);
+        for (long end = offset; end < offset + bytes; ) {
+            end += file.write(ZEROS.slice(0, (int) Math.min(MIN_EXTENT_BYTES, offset + bytes - end)), end);
         }
-        ByteBuffer extent = file.map(FileChannel.MapMode.READ_WRITE, sizeBytes, bytes);
+        ByteBuffer extent = file.map(FileChannel.MapMode.READ_WRITE, offset, bytes);
         for (int start = 0; start < bytes; start += PAGE_BYTES) {
             free.add(extent.slice(start, PAGE_BYTES).order(ByteOrder.nativeOrder()));
         }
-        sizeBytes += bytes;
+        sizeBytes = offset + bytes;
     }
 
     private FileChannel create() throws IOException {

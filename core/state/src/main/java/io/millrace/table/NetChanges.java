@@ -31,6 +31,11 @@ final class NetChanges {
     /** Takes the {@linkplain TableEvents#rows events} from one on, until their old rows fill a batch. */
     NetChanges of(Batch events, int firstEvent, boolean hasUpdates) {
         int width = events.columnCount() - 1;
+        if (!log.hasReplacedRows() && firstEvent == 0 && areAdditions(events)) {
+            nextEvent = events.size();
+            changes = Batch.of(events.size(), Arrays.copyOf(events.columns(), width));
+            return this;
+        }
         long[] offsets = ((LongColumn) events.column(width)).values();
         RowNumbers rows = new RowNumbers(events.size() - firstEvent);
         byte[] kinds = new byte[2 * (events.size() - firstEvent)];
@@ -67,6 +72,14 @@ final class NetChanges {
             changes = new Batch(columns.gather(log, rows, null), hasOldRows ? kinds : null, rows.count());
         }
         return this;
+    }
+
+    private static boolean areAdditions(Batch events) {
+        int row = 0;
+        while (row < events.size() && Batch.isAddition(events.rowKind(row))) {
+            row++;
+        }
+        return row == events.size();
     }
 
     private boolean changesAgain(int row) {

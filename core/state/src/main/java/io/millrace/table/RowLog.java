@@ -261,6 +261,11 @@ final class RowLog {
         return distance == 0 ? ALIVE : row + distance;
     }
 
+    /** Whether any key has had more than one version. */
+    boolean hasReplacedRows() {
+        return !toNext.isEmpty();
+    }
+
     int slot(int row) {
         return row - toSlot.getInt(row);
     }

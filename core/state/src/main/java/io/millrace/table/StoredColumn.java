@@ -83,7 +83,8 @@ final class StoredColumn {
             int row = firstRow + i;
             if (values.isNull(i)) {
                 continue;
-            } else if (values instanceof BooleanColumn flags) {
+            }
+            if (values instanceof BooleanColumn flags) {
                 ints.putInt(row, flags.get(i) ? 1 : 0);
             } else if (values instanceof FloatColumn numbers) {
                 ints.putInt(row, Float.floatToIntBits(numbers.get(i)));

@@ -56,7 +56,7 @@ final class BinaryValues {
             case Oid.UUID -> value -> NODES.textNode(new UUID(value.getLong(), value.getLong()).toString());
             case Oid.BYTEA ->
                 value -> NODES.binaryNode(value.array(), value.arrayOffset() + value.position(), value.remaining());
-            case Oid.DATE -> value -> PostgresValues.json("date", PostgresValues.date(EPOCH.plusDays(value.getInt())));
+            case Oid.DATE -> value -> NODES.textNode(PostgresValues.date(EPOCH.plusDays(value.getInt())));
             case Oid.TIMESTAMP -> value -> NODES.textNode(localTime(value.getLong()));
             case Oid.TIMESTAMPTZ ->
                 value -> NODES.textNode(instant(value.getLong(), modifier < 0 ? MICRO_DIGITS : modifier));

@@ -100,11 +100,7 @@ final class SharedJoins {
                             .map(value -> InputColumns.replaced(value, columns))
                             .toList(),
                     keys,
-                    concat(
-                            conditions,
-                            Stream.ofNullable(condition)
-                                    .map(value -> InputColumns.replaced(value, columns))
-                                    .toList()),
+                    concat(conditions, replaced(condition, columns)),
                     concat(within, List.of(node.id())));
         }
 
@@ -125,11 +121,7 @@ final class SharedJoins {
                     concat(inputs, right.inputs),
                     both,
                     concat(concat(keys, right.keys.stream().map(shift).toList()), pairs),
-                    concat(
-                            concat(conditions, shift.apply(right.conditions)),
-                            Stream.ofNullable(spec.nonEquiCondition())
-                                    .map(value -> InputColumns.replaced(value, both))
-                                    .toList()),
+                    concat(concat(conditions, shift.apply(right.conditions)), replaced(spec.nonEquiCondition(), both)),
                     concat(within, right.within));
         }
     }
@@ -146,6 +138,10 @@ final class SharedJoins {
 
     private static <T> List<T> concat(List<T> first, List<T> second) {
         return Stream.concat(first.stream(), second.stream()).toList();
+    }
+
+    private static List<Expression> replaced(@Nullable Expression condition, List<Expression> columns) {
+        return condition == null ? List.of() : List.of(InputColumns.replaced(condition, columns));
     }
 
     private PlanNode input(PlanNode node, int index) {

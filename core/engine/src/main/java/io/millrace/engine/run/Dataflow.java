@@ -402,7 +402,8 @@ public final class Dataflow implements AutoCloseable {
         return instances;
     }
 
-    TableCursors tables() {
+    /** A caller that runs epochs itself has to attach and move them. */
+    public TableCursors tables() {
         return tables;
     }
 

@@ -117,7 +117,7 @@ public final class TableCursors implements AutoCloseable {
             @Override
             public @Nullable String waitingFor() {
                 TableFollower follower = input.follower;
-                return follower == null ? null : follower.source().waitingFor();
+                return follower == null ? null : follower.waitingFor();
             }
         });
     }

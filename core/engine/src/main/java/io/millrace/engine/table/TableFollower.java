@@ -1,5 +1,6 @@
 package io.millrace.engine.table;
 
+import io.millrace.base.DiskSpace;
 import io.millrace.base.Job;
 import io.millrace.base.Scheduler;
 import io.millrace.dataflow.ChangedInputException;
@@ -25,6 +26,8 @@ final class TableFollower implements PolledReader.Output {
     /** Steps of maintenance for each poll, so that a compaction overtakes a busy log. */
     private static final int STEPS_PER_POLL = 8;
 
+    private static final long ROOM_LOOK_MILLIS = 1_000;
+
     /** Guards itself and {@link #users}. */
     private static final List<TableFollower> ALL = new ArrayList<>();
 
@@ -32,6 +35,7 @@ final class TableFollower implements PolledReader.Output {
     private final TableLog log;
     private final Function<SourceBatch, List<SourceBatch>> withoutSkipped;
     private final SharedTable table;
+    private final Path directory;
     private final Source source;
     private final MemoryBudget.Account account;
     private final Job job;
@@ -40,10 +44,12 @@ final class TableFollower implements PolledReader.Output {
     private int users;
     private volatile boolean isReleased;
     private volatile boolean hasCaughtUp;
+    private volatile boolean lacksRoom;
     private volatile @Nullable Throwable failure;
 
     // The job's own.
     private @Nullable PolledReader reader;
+    private long checkedBytes;
 
     /**
      * What a follower is made for.
@@ -66,6 +72,7 @@ final class TableFollower implements PolledReader.Output {
         this.identity = request.identity();
         this.log = request.log;
         this.withoutSkipped = request.withoutSkipped;
+        this.directory = request.directory;
         this.source = log.open();
         this.table = new SharedTable(log.type(), log.key(), request.directory, this::wake);
         this.account = MemoryBudget.ofProcess()
@@ -131,6 +138,13 @@ final class TableFollower implements PolledReader.Output {
     }
 
     private long follow() throws Exception {
+        if (lacksRoom || table.diskBytes() > checkedBytes) {
+            lacksRoom = DiskSpace.of(directory).isCritical();
+        }
+        checkedBytes = table.diskBytes();
+        if (lacksRoom) {
+            return Scheduler.afterMillis(ROOM_LOOK_MILLIS);
+        }
         long endBefore = table.end();
         long millis = reader().poll(this);
         if (millis == PolledReader.ENDED) {
@@ -229,9 +243,15 @@ final class TableFollower implements PolledReader.Output {
         return log;
     }
 
-    /** Only for its status. */
-    Source source() {
-        return source;
+    /** The events of the log that the table lacks. */
+    long lag() {
+        return source.lag().getOrDefault(log.split(), 0L);
+    }
+
+    /** See {@link Source#waitingFor}. */
+    @Nullable
+    String waitingFor() {
+        return lacksRoom ? "room in " + directory : source.waitingFor();
     }
 
     RecentTimes times() {

@@ -158,7 +158,6 @@ final class TableReader implements PolledReader {
 
     /** From any thread. */
     Map<String, Long> lag() {
-        return Map.of(
-                split, Math.max(0, follower.end() + follower.source().lag().getOrDefault(split, 0L) - position));
+        return Map.of(split, Math.max(0, follower.end() + follower.lag() - position));
     }
 }

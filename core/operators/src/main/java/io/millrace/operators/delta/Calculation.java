@@ -12,7 +12,6 @@ import io.millrace.plan.expression.InputReference;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +47,7 @@ final class Calculation {
 
     /** The columns of the input that it needs for some of its own. Whatever is computed counts, because it may fail. */
     BitSet reads(BitSet wanted) {
-        BitSet read = InputColumns.of(Stream.ofNullable(condition).toList());
+        BitSet read = InputColumns.of(condition == null ? List.of() : List.of(condition));
         for (int column = 0; column < projection.size(); column++) {
             if (wanted.get(column) || !(projection.get(column) instanceof InputReference)) {
                 InputColumns.add(projection.get(column), read);

@@ -33,7 +33,7 @@ final class InnerJoin {
     private final Map<JoinGraph.Step, Search> searches = new HashMap<>();
 
     /** By first input, for the {@link #magnitudes}. */
-    private final @Nullable Search[][] orders;
+    private final Search[] @Nullable [] orders;
 
     /** Of the size of each input, and then of its rows after filters. */
     private final int[] magnitudes;

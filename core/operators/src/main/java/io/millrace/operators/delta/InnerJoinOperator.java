@@ -1,6 +1,7 @@
 package io.millrace.operators.delta;
 
 import io.millrace.data.Batch;
+import io.millrace.dataflow.FullBatches;
 import io.millrace.dataflow.Operator;
 import io.millrace.dataflow.OperatorContext;
 import io.millrace.dataflow.OperatorFactory;
@@ -79,9 +80,16 @@ public final class InnerJoinOperator implements Operator {
         Batch rows = keys.get(input).apply(batch, evaluation);
         if (rows != null && haveRows(input, moments, own)) {
             Matches changes = new Matches(rows, Rows.all(rows.size()), Rows.all(rows.size()), rows.size());
+            FullBatches batches = new FullBatches(output); // the number of candidates depends on the index
             Objects.requireNonNull(join)
                     .complete(
-                            input, changes, rows.rowKinds(), moments, evaluation, joined -> output.emit(joined.rows()));
+                            input,
+                            changes,
+                            rows.rowKinds(),
+                            moments,
+                            evaluation,
+                            joined -> batches.emit(joined.rows()));
+            batches.finish();
         }
     }
 

@@ -2,6 +2,7 @@ package io.millrace.operators.delta;
 
 import io.millrace.data.Batch;
 import io.millrace.dataflow.CostNote;
+import io.millrace.dataflow.FullBatches;
 import io.millrace.dataflow.OperatorContext;
 import io.millrace.dataflow.OperatorFactory;
 import io.millrace.dataflow.Output;
@@ -64,10 +65,16 @@ public final class OuterJoinOperator implements StatelessOperator {
 
     @Override
     public void process(int input, Batch batch, Output output) {
+        FullBatches batches = new FullBatches(output); // the number of candidates depends on the index
         if (input == 0) {
-            join().ofOuterRows(batch, TableCursor.Moment.BEFORE, (rows, origins) -> output.emit(rows));
-            return;
+            join().ofOuterRows(batch, TableCursor.Moment.BEFORE, (rows, origins) -> batches.emit(rows));
+        } else {
+            processInner(batch, batches);
         }
+        batches.finish();
+    }
+
+    private void processInner(Batch batch, Output output) {
         Batch keys = newKeys(batch);
         if (keys != null && relation.hasBothSides()) {
             retractPadded(keys, output);
@@ -164,7 +171,9 @@ public final class OuterJoinOperator implements StatelessOperator {
 
     @Override
     public void endEpoch(Output output) {
-        unmatchedKeys.forEach(keys -> forEachUnmatched(keys, TableCursor.Moment.AFTER, output::emit));
+        FullBatches batches = new FullBatches(output);
+        unmatchedKeys.forEach(keys -> forEachUnmatched(keys, TableCursor.Moment.AFTER, batches::emit));
+        batches.finish();
         unmatchedKeys.clear();
         if (changedKeys.size() > 0) {
             changedKeys.clear();

@@ -19,6 +19,7 @@ import io.millrace.planner.text.StatementNames.Mention;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -57,6 +59,9 @@ public final class ProjectCatalog {
 
     /** By pipeline: the maintained tables whose queries it computes itself. */
     private final Map<String, Set<String>> inlined;
+
+    /** By table. They are asked for several times a second while a view loads. */
+    private final Map<String, Derivation> derivations = new ConcurrentHashMap<>();
 
     /**
      * @param runFolders subfolders whose files run like those at the top; {@code .} means all
@@ -396,9 +401,11 @@ public final class ProjectCatalog {
     public record Derivation(Set<String> pipelines, List<String> statements) {}
 
     public Derivation derivationOf(String table) {
-        Derivation found = new Derivation(new LinkedHashSet<>(), new ArrayList<>());
-        addDerivation(table, found);
-        return found;
+        return derivations.computeIfAbsent(table, name -> {
+            Derivation found = new Derivation(new LinkedHashSet<>(), new ArrayList<>());
+            addDerivation(name, found);
+            return new Derivation(Collections.unmodifiableSet(found.pipelines), List.copyOf(found.statements));
+        });
     }
 
     private void addDerivation(String table, Derivation found) {
