@@ -7,6 +7,7 @@ import io.millrace.backbone.BrokerOptions;
 import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.serve.log.ExactJson;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.PostgresServer;
 import io.millrace.testkit.ServerProcess;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -116,6 +117,53 @@ class StandbyTest {
                 .findFirst()
                 .orElseThrow()
                 .replaceFirst("Pipelines.*", "");
+    }
+
+    @Test
+    @Tag("programs")
+    void takesOverAViewOfSharedTables() throws Exception {
+        int port = ServerProcess.freePort();
+        try (EmbeddedBroker broker =
+                        EmbeddedBroker.start(BrokerOptions.onAnyPort().withAutoCreateTopics(true));
+                PostgresServer postgres = PostgresServer.start("wal_level=logical")) {
+            postgres.execute(
+                    "CREATE TABLE orders (id int PRIMARY KEY, part int); CREATE TABLE parts (id int PRIMARY KEY, part int);"
+                            + " INSERT INTO parts VALUES (0, 0), (1, 1)");
+            String table = """
+                    CREATE TABLE %1$s (id INT PRIMARY KEY NOT ENFORCED, part INT) WITH ('connector' = 'postgres-cdc', 'hostname' = '127.0.0.1',
+                      'port' = '%2$d', 'username' = 'postgres', 'password' = '', 'database-name' = 'postgres', 'table-name' = '%1$s');
+                    """;
+            Files.writeString(
+                    Files.createDirectories(folder.resolve("shop")).resolve("counts.sql"),
+                    table.formatted("orders", postgres.port()) + table.formatted("parts", postgres.port())
+                            + "CREATE MATERIALIZED VIEW counts AS"
+                            + " SELECT p.part, COUNT(*) AS orders FROM orders o JOIN parts p ON p.id = o.part GROUP BY p.part;");
+            List<String> options = List.of("--broker", broker.bootstrapServers());
+            insert(postgres, 1000);
+            try (CommandProcess first =
+                    start("first", options, "--port=" + port, "--registry-port=0", "--sql-port=0")) {
+                awaitCounts(port);
+                try (CommandProcess second = start("second", options, "--standby")) {
+                    Await.until("it is ready", () -> second.err().contains("Ready to take over"));
+                    insert(postgres, 1000);
+                    awaitCounts(port);
+
+                    first.process().destroyForcibly();
+
+                    postgres.execute("UPDATE parts SET part = 1 - part");
+                    insert(postgres, 100);
+                    awaitCounts(port);
+                    Await.until("it has said so", () -> second.err().contains("resumes at"));
+                    assertThat(second.err()).contains(FOLLOWED);
+                }
+            }
+        }
+    }
+
+    private void insert(PostgresServer postgres, int orders) throws Exception {
+        postgres.execute("INSERT INTO orders SELECT i, i %% 2 FROM generate_series(%d, %d) i"
+                .formatted(sent, sent + orders - 1));
+        sent += orders;
     }
 
     private CommandProcess start(String name, List<String> options, String... more) throws IOException {

@@ -51,6 +51,10 @@ final class MaintainedTable {
         return Script.of("test", sql).statements().get(0);
     }
 
+    SharedQuery shared() {
+        return query.shared();
+    }
+
     GraphVersion version() {
         return query.version();
     }

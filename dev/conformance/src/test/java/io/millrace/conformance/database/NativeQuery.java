@@ -29,6 +29,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.data.conversion.DataStructureConverter;
@@ -64,6 +65,8 @@ final class NativeQuery {
     private final GraphVersion version;
     private final Tables tables;
     private final int columns;
+    private final Function<Configuration, GraphCompiler> compilers;
+    private final Configuration settings;
 
     /** Throws {@link io.millrace.data.NotNativeException} for what the engine leaves to Flink. */
     NativeQuery(PlannedQuery query, Collection<InputTable> inputs) {
@@ -79,13 +82,15 @@ final class NativeQuery {
     private NativeQuery(PlannedScript script, String collection, int columns, Collection<InputTable> inputs) {
         this.columns = columns;
         tables = new Tables(inputs);
-        try (GraphCompiler compiler = GraphCompiler.prepare(
+        settings = Configuration.fromMap(script.configuration());
+        compilers = configuration -> GraphCompiler.prepare(
                 PlanReader.read(LookupMaker.withoutMetadata(planOf(script))
                         .replace(collection, "")
                         .replace(collection.replace('-', '_'), "")),
                 tables,
-                Configuration.fromMap(script.configuration()),
-                new FunctionClasses(NativeQuery.class.getClassLoader(), script.functions()))) {
+                configuration,
+                new FunctionClasses(NativeQuery.class.getClassLoader(), script.functions()));
+        try (GraphCompiler compiler = compilers.apply(settings)) {
             graph = compiler.link();
             version = new GraphVersion(compiler.plan(), graph, compiler.fingerprints(graph, "", List.of()));
         }
@@ -113,6 +118,14 @@ final class NativeQuery {
                 .filter(options -> options.path("changelog-mode").asText().equals(InputTable.Stream.CHANGELOG.kinds))
                 .forEach(options -> options.put("format", "debezium-json").put("topic", "changes"));
         return plan.toJson();
+    }
+
+    /** The same plan as the server runs it over a database. Afterwards, only the result can be run. */
+    SharedQuery shared() {
+        try (GraphCompiler compiler =
+                compilers.apply(new Configuration(settings).set(GraphCompiler.SHARES_TABLES, true))) {
+            return new SharedQuery(compiler.link(), tables.sink());
+        }
     }
 
     /** That of its sink, which includes all nodes before it. */
@@ -259,6 +272,15 @@ final class NativeQuery {
         @Override
         public String location() {
             return table.name();
+        }
+
+        @Override
+        public boolean isShareable() {
+            return true;
+        }
+
+        InputTable table() {
+            return table;
         }
 
         Batch batch(List<Change> changes) {
