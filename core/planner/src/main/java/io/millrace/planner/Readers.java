@@ -10,6 +10,7 @@ import io.millrace.planner.text.SqlStatement;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -20,6 +21,14 @@ public final class Readers {
     /** Of a table or view. */
     public static String of(String name, SqlDialect dialect) {
         return marked(dialect, collecting(dialect, "SELECT * FROM " + dialect.quoted(name)));
+    }
+
+    /** Of some columns of a table or view. Without any, the rows have a constant. */
+    public static String of(String name, List<String> columns, SqlDialect dialect) {
+        String items = columns.isEmpty()
+                ? "1 AS " + dialect.quoted("$none")
+                : columns.stream().map(dialect::quoted).collect(Collectors.joining(", "));
+        return marked(dialect, collecting(dialect, "SELECT " + items + " FROM " + dialect.quoted(name)));
     }
 
     /**

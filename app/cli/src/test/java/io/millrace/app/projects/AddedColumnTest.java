@@ -65,6 +65,23 @@ class AddedColumnTest {
         }
     }
 
+    @Test
+    void aQueryFetchesOnlyTheColumnsThatItUses() throws Exception {
+        try (PostgresServer database = PostgresServer.start("wal_level=logical")) {
+            importAccounts(database, "");
+            try (Server server = start(0)) {
+                Await.until("the project is healthy", () -> server.statusOf("/health") == 200);
+                assertThat(server.ask("SELECT balance FROM accounts WHERE id = 7"))
+                        .isEqualTo("100");
+                assertThat(server.ask("SELECT count(*) FROM accounts")).isEqualTo(String.valueOf(ACCOUNTS));
+                assertThat(server.log()).doesNotContain("copied again");
+
+                assertThat(server.ask("SELECT id FROM accounts WHERE fee = 7")).isEqualTo("7");
+                assertThat(server.log()).contains("copied again: a query reads fee. Its other readers continue.");
+            }
+        }
+    }
+
     private void importAccounts(PostgresServer database, String moreOptions) throws Exception {
         database.execute("""
                 CREATE TABLE accounts (id int PRIMARY KEY, balance int, fee int, phone text);

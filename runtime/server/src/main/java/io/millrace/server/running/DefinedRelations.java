@@ -245,10 +245,14 @@ public final class DefinedRelations implements ProjectRelations {
 
     /** Plans a query for all rows of a table or view. */
     public static PlannedScript plan(ProjectPlans plans, ProjectCatalog catalog, String name) {
+        return planStatement(plans, catalog, Readers.of(name, dialectOf(catalog, name)));
+    }
+
+    private static SqlDialect dialectOf(ProjectCatalog catalog, String name) {
         boolean isFlink = catalog.definitions().relations().stream()
                 .anyMatch(each ->
                         each.place().name().text().equals(name) && each.create().dialect() == SqlDialect.FLINK);
-        return planStatement(plans, catalog, Readers.of(name, isFlink ? SqlDialect.FLINK : SqlDialect.POSTGRES));
+        return isFlink ? SqlDialect.FLINK : SqlDialect.POSTGRES;
     }
 
     /** Plans a statement as if it were a file of the project. */
@@ -328,6 +332,35 @@ public final class DefinedRelations implements ProjectRelations {
         return new Scannable(columns, -1, () -> open(now.factory(), query, columns, reader));
     }
 
+    /** Only the copy of a database's table is worth another plan: it may have to fetch each column that is read, and then keeps it. */
+    @Override
+    public Scannable rows(String name, List<String> used, Reader reader) {
+        Scannable whole = rows(name, reader);
+        Known now = Objects.requireNonNull(known());
+        TableDescriptor columns = whole.descriptor();
+        if (used.size() == columns.columns().size()
+                || plan(now, name).sources().stream()
+                        .noneMatch(now.factory().plans().runtime().traits()::copiesDatabase)) {
+            return whole;
+        }
+        try {
+            PlannedScript query = planKept(now, Readers.of(name, used, dialectOf(now.catalog(), name)));
+            return new Scannable(columns, -1, () -> open(now.factory(), query, columns, reader));
+        } catch (MillraceException e) {
+            throw QueryScan.failure(name, e);
+        }
+    }
+
+    private static PlannedScript planKept(Known now, String script) {
+        if (now.queries().size() > MAX_KEPT_QUERIES) {
+            now.queries().clear();
+        }
+        PlannedScript plan = Objects.requireNonNullElseGet(
+                now.queries().get(script), () -> planStatement(now.factory().plans(), now.catalog(), script));
+        now.queries().put(script, plan);
+        return plan;
+    }
+
     @Override
     public Computed compute(String query, SearchPath path, ZoneId zone, UserRights rights) {
         Known now = known();
@@ -340,13 +373,7 @@ public final class DefinedRelations implements ProjectRelations {
                     "An operator can create a view of it.");
         }
         try {
-            String script = Readers.of(query, path, zone);
-            if (now.queries().size() > MAX_KEPT_QUERIES) {
-                now.queries().clear();
-            }
-            PlannedScript plan = Objects.requireNonNullElseGet(
-                    now.queries().get(script), () -> planStatement(now.factory().plans(), now.catalog(), script));
-            now.queries().put(script, plan);
+            PlannedScript plan = planKept(now, Readers.of(query, path, zone));
             TableDescriptor columns =
                     QueryScan.descriptor("$query", plan.sinks().get(0));
             return new Computed(

@@ -1,8 +1,8 @@
 package io.millrace.sql.duck;
 
 import io.millrace.base.CpuShares;
+import io.millrace.optimizer.logical.ScanNode;
 import io.millrace.planner.postgres.lexer.Token;
-import io.millrace.serve.store.Selection;
 import io.millrace.serve.store.UnreadableRowsException;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.exec.Explain;
@@ -165,22 +165,22 @@ final class DuckQuery implements Rows {
                                 table, reader -> environment.given().scannable(table))))
                 .filter(result -> ScanSql.signature(result.descriptor()).equals(signature))
                 .map(result -> result.rows().apply(unserved.reader()))
-                .orElseGet(() -> table(signature, selections.ofScan(printed.scan(number))));
+                .orElseGet(() -> table(signature, printed.scan(number)));
     }
 
-    private Scannable table(String signature, Selection selection) {
+    private Scannable table(String signature, ScanNode scan) {
         TableMoment table = context.tables().values().stream()
                 .filter(one -> ScanSql.signature(one.descriptor()).equals(signature))
                 .findFirst()
                 .orElse(null);
         if (table == null) {
-            return Optional.ofNullable(unserved.find(signature)).orElseThrow(QueryContext::tableChanged);
+            return Optional.ofNullable(unserved.find(signature, scan)).orElseThrow(QueryContext::tableChanged);
         }
         TableAccess access = new TableAccess(table, context.rights(), context.overlays());
 
         accesses.add(access);
         try {
-            return access.scannable(selection, this::betweenChunks);
+            return access.scannable(selections.ofScan(scan), this::betweenChunks);
         } catch (UnreadableRowsException e) {
             throw SqlTable.unreadable(e);
         }

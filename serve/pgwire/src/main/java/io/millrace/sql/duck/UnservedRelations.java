@@ -1,5 +1,8 @@
 package io.millrace.sql.duck;
 
+import static io.millrace.optimizer.logical.Lists.map;
+
+import io.millrace.optimizer.logical.ScanNode;
 import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.plan.PrintedQuery;
@@ -68,14 +71,15 @@ final class UnservedRelations {
         }
     }
 
-    /** Null if none has this {@linkplain ScanSql#signature signature}. */
+    /** Null if none has this {@linkplain ScanSql#signature signature}. The rows have at least the columns of the scan. */
     @Nullable
-    Scannable find(String signature) {
-
+    Scannable find(String signature, ScanNode scan) {
         for (Relation relation : all()) {
             TableDescriptor columns = relation.descriptor();
             if (columns != null && ScanSql.signature(columns).equals(signature)) {
-                Scannable rows = project.rows(relation.name(), reader());
+                List<String> used =
+                        map(scan.positions(), scan.source().rowType().getFieldNames()::get);
+                Scannable rows = project.rows(relation.name(), used, reader());
                 return rows.descriptor().equals(columns) ? rows : null;
             }
         }

@@ -156,6 +156,11 @@ public interface ProjectRelations {
     /** The rows of a view or source up to the present end of its input. Fails unless the client may read all of that input. */
     Scannable rows(String name, Reader reader);
 
+    /** The same for a query that uses only some columns. The others may be NULL. */
+    default Scannable rows(String name, List<String> used, Reader reader) {
+        return rows(name, reader);
+    }
+
     /** The result of a query, which each scan computes. */
     record Computed(TableDescriptor descriptor, Function<Reader, Scannable> rows) {}
 
