@@ -13,6 +13,7 @@ import io.millrace.plan.postgres.TextType;
 import io.millrace.plan.spec.CatalogTable;
 import io.millrace.plan.type.NamedType;
 import io.millrace.planner.ReadDefinitions;
+import io.millrace.planner.postgres.WriteQuery;
 import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.catalog.LostOrder;
 import io.millrace.planner.postgres.catalog.SqlFunction;
@@ -154,7 +155,7 @@ public final class ReadCatalog implements Catalog {
 
     @Override
     public List<String> relationName(List<String> written) {
-        if (isInView()) {
+        if (isInView() || written.equals(List.of(WriteQuery.GIVEN))) {
             return written;
         }
         Optional<String> system = SystemCatalog.relation(written).map(SystemCatalog.Relation::qualifiedName);
