@@ -50,6 +50,7 @@ class ManualTextTest {
             "millrace.internal.check-rising-rows",
             "millrace.internal.structured-keys",
             "millrace.internal.dependent-keys",
+            "millrace.internal.shares-tables",
             "millrace.internal.totals-at-once");
 
     private final List<Page> pages = Page.forUsers();
