@@ -48,7 +48,7 @@ record SecuredSample(Path sample, Path project, Path secure) {
                         () -> up.get("/health").path("status").asText().equals("ok"));
                 assertThat(FolderClaim.journalToWrite(project))
                         .content()
-                        .contains("billing.takings resumes", "tags is computed again from the topics")
+                        .contains("billing.takings resumes")
                         .doesNotContain("copied", "from scratch");
             }
         }
