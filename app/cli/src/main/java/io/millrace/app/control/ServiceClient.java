@@ -87,6 +87,12 @@ final class ServiceClient implements PipelineAccess {
         return memory.isMissingNode() ? null : memory;
     }
 
+    /** Null if the server does not tell. */
+    @Nullable
+    JsonNode cpu() {
+        return getIfKnown("/api/cpu").optional("cpu").filter(JsonNode::isObject).orElse(null);
+    }
+
     /** Null if the server keeps nothing on disk. */
     @Nullable
     JsonNode disk() {

@@ -51,6 +51,7 @@ public final class StatusCommand implements Callable<Integer> {
         JsonNode backups = client instanceof ServiceClient server ? server.backups() : null;
         JsonNode memory = client instanceof ServiceClient server ? server.memory() : null;
         JsonNode disk = client instanceof ServiceClient server ? server.disk() : null;
+        JsonNode cpu = client instanceof ServiceClient server ? server.cpu() : null;
         JsonNode health = client instanceof ServiceClient server ? server.health() : MissingNode.getInstance();
         Optional<FolderClaim.Place> place =
                 service.place().filter(found -> found.url().equals(String.valueOf(client.address())));
@@ -68,6 +69,9 @@ public final class StatusCommand implements Callable<Integer> {
             if (memory != null) {
                 answer.set("memory", memory);
             }
+            if (cpu != null) {
+                answer.set("cpu", cpu);
+            }
             if (disk != null) {
                 answer.set("disk", disk);
             }
@@ -80,6 +84,7 @@ public final class StatusCommand implements Callable<Integer> {
             System.out.print(StatusText.of(pipelines, System.currentTimeMillis()));
             System.out.print(StatusText.ofTables(health));
             System.out.print(OperatorText.of(pipelines, listsOperators));
+            System.out.print(cpu == null ? "" : "\n" + CpuText.of(cpu));
             System.out.print(memory == null ? "" : "\n" + MemoryText.of(memory));
             System.out.print(disk == null ? "" : DiskText.of(disk));
         }

@@ -6,6 +6,7 @@ import io.millrace.serve.pipeline.CpuMeter;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -13,13 +14,30 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the CPU time of pipelines by their jobs and threads, which the engine names {@code PIPELINE-ROLE}. Other work, such as that of
- * the broker, counts for none of them.
+ * Measures the CPU time of pipelines by their jobs and threads, which the engine names {@code PIPELINE-ROLE}. The names of other threads say to which
+ * part of the process they belong.
  */
 final class PipelineThreads implements CpuMeter {
+    private static final Map<Part, Pattern> THREADS = new EnumMap<>(Map.of(
+            Part.PIPELINES, Pattern.compile("millrace-(epochs|snapshots)"),
+            Part.FEEDS, Pattern.compile("feed |wal |copy |debezium|blc-|millrace-feed-"),
+            Part.SERVED_TABLES, Pattern.compile("millrace-(export|late-commits|serve-checkpoints|serve-follower)"),
+            Part.CLIENTS, Pattern.compile("millrace-(sql|serve-http|stream-timer)"),
+            Part.BROKER,
+                    Pattern.compile(
+                            "data-plane-|kafka-(scheduler|log-cleaner|\\d)|ExpirationReaper|executor-|broker-|quorum-controller|(group|share)-coordinator|"
+                                    + "transaction-|TxnMarker|AddPartitions|metrics-meter|millrace-log-")));
+
+    /** The job of a shared table, on the threads of pipelines. */
+    private static final String SHARED_TABLE = "table ";
+
+    private final Map<Part, Long> totals = new EnumMap<>(Part.class);
+
     private Set<String> knownPipelines = Set.of();
 
     /** By the id of a thread, or by job. */
@@ -27,15 +45,17 @@ final class PipelineThreads implements CpuMeter {
 
     private record Owner(String pipeline, Stage stage) {}
 
-    /** @param nanos how much of the thread's CPU time has been reported */
-    private record Seen(@Nullable Owner owner, long nanos) {}
+    /**
+     * @param part null for a job whose time only counts with its threads
+     * @param nanos how much of its CPU time has been counted
+     */
+    private record Seen(
+            String name, @Nullable Owner owner, @Nullable Part part, long nanos) {}
 
     @Override
     public Map<String, Map<Stage, Long>> nanosSinceLastCall(Set<String> pipelines) {
         Map<String, Map<Stage, Long>> used = new HashMap<>();
-        if (pipelines.isEmpty()) {
-            return used;
-        }
+
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         if (!threads.isThreadCpuTimeSupported() || !threads.isThreadCpuTimeEnabled()) {
             return used;
@@ -55,6 +75,36 @@ final class PipelineThreads implements CpuMeter {
         return used;
     }
 
+    @Override
+    public Map<Part, Long> processNanos() {
+        long total = ProcessHandle.current()
+                .info()
+                .totalCpuDuration()
+                .map(Duration::toNanos)
+                .orElse(-1L);
+        Map<Part, Long> parts = new EnumMap<>(Part.class);
+        if (total >= 0 && !totals.isEmpty()) {
+            Stream.of(Part.values()).forEach(part -> parts.put(part, Math.max(0, totals.getOrDefault(part, 0L))));
+            parts.put(
+                    Part.JVM,
+                    Math.max(
+                            0,
+                            total
+                                    - parts.values().stream()
+                                            .mapToLong(Long::longValue)
+                                            .sum()));
+        }
+        return parts;
+    }
+
+    private static Part partOfThread(String name) {
+        return THREADS.entrySet().stream()
+                .filter(part -> part.getValue().matcher(name).lookingAt())
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(Part.CONTROL);
+    }
+
     private final class Sample {
         private final Set<String> pipelines;
         private final Map<String, Map<Stage, Long>> used;
@@ -69,14 +119,35 @@ final class PipelineThreads implements CpuMeter {
 
         void add(Object key, Supplier<String> name, LongSupplier cpuNanos) {
             Seen before = seen.get(key);
-            Owner owner = before != null && ownersAreKnown ? before.owner() : ownerByName(name.get(), pipelines);
-            long reported = before == null ? 0 : before.nanos();
-            // A thread that has just ended has the time -1.
-            long nanos = owner == null ? reported : Math.max(reported, cpuNanos.getAsLong());
-            if (owner != null) {
-                used.get(owner.pipeline()).merge(owner.stage(), nanos - reported, Long::sum);
+            if (before == null || !ownersAreKnown) {
+                before = identify(
+                        key instanceof Job,
+                        before == null ? name.get() : before.name(),
+                        before == null ? 0 : before.nanos());
             }
-            now.put(key, new Seen(owner, nanos));
+            Owner owner = before.owner();
+            Part part = before.part();
+            // A thread that has just ended has the time -1.
+            long added = owner == null && part == null ? 0 : Math.max(0, cpuNanos.getAsLong() - before.nanos());
+            if (owner != null) {
+                used.get(owner.pipeline()).merge(owner.stage(), added, Long::sum);
+            }
+            if (part != null) {
+                totals.merge(part, added, Long::sum);
+            }
+            if (part == Part.SHARED_TABLES) {
+                totals.merge(Part.PIPELINES, -added, Long::sum);
+            }
+            now.put(key, added == 0 ? before : new Seen(before.name(), owner, part, before.nanos() + added));
+        }
+
+        private Seen identify(boolean isJob, String name, long nanos) {
+            Owner owner = ownerByName(name, pipelines);
+            if (isJob) {
+                return new Seen(
+                        name, owner, owner == null && name.startsWith(SHARED_TABLE) ? Part.SHARED_TABLES : null, nanos);
+            }
+            return new Seen(name, owner, owner == null ? partOfThread(name) : Part.PIPELINES, nanos);
         }
     }
 

@@ -9,6 +9,7 @@ import io.millrace.serve.log.DeadLetters;
 import io.millrace.serve.pipeline.DiskForecast;
 import io.millrace.serve.pipeline.PipelineHistory;
 import io.millrace.serve.pipeline.PipelineView;
+import io.millrace.serve.pipeline.ProcessCpu;
 import io.millrace.serve.pipeline.PrometheusMetrics;
 import io.millrace.serve.pipeline.StatusSampler;
 import io.millrace.serve.pipeline.WatermarkReport;
@@ -48,6 +49,7 @@ final class PipelineRoutes {
                 Route.get("/api/pipelines/{name}", this::pipeline),
                 Route.get("/api/pipelines/{name}/watermarks", this::watermarks),
                 Route.get("/api/disk", context -> JsonResponses.answer(context, new Disk(sampler.disk()))),
+                Route.get("/api/cpu", context -> JsonResponses.answer(context, new Cpu(sampler.processCpu()))),
                 Route.get("/api/dead-letters", this::deadLetters),
                 Route.get(
                         "/metrics",
@@ -61,6 +63,8 @@ final class PipelineRoutes {
     record PipelineDetail(@JsonUnwrapped PipelineView pipeline, List<PipelineHistory.Point> history) {}
 
     record Disk(DiskForecast.@Nullable Report disk) {}
+
+    record Cpu(@Nullable ProcessCpu cpu) {}
 
     record DeadLetterList(long total, List<DeadLetter> deadLetters) {}
 

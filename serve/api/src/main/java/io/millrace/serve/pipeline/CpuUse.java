@@ -32,7 +32,7 @@ public record CpuUse(double seconds, double reading, double computing, double wr
         return new CpuUse(round(seconds), round(reading), round(computing), round(writing), round(snapshots));
     }
 
-    private static double round(double value) {
+    static double round(double value) {
         return Math.round(value * 1000) / 1000.0;
     }
 }

@@ -20,7 +20,15 @@ public final class PipelineHistory {
             @Nullable Double latencyP50Millis,
             @Nullable Double latencyP99Millis) {}
 
-    synchronized void add(long atMillis, PipelineView.Summary summary) {
+    /** @param seconds since the last sample. Each of them gets the rates of the whole interval */
+    synchronized void add(long atMillis, double seconds, PipelineView.Summary summary) {
+        for (long ago = Math.min(POINTS, Math.round(seconds)) - 1; ago > 0; ago--) {
+            add(atMillis - ago * 1_000, summary);
+        }
+        add(atMillis, summary);
+    }
+
+    private void add(long atMillis, PipelineView.Summary summary) {
         points.addLast(new Point(
                 atMillis,
                 summary.rowsInPerSecond(),

@@ -1,6 +1,7 @@
 package io.millrace.serve.pipeline;
 
 import io.millrace.base.DiskSpace;
+import io.millrace.base.Futures;
 import io.millrace.base.Liveness;
 import io.millrace.base.Threads;
 import io.millrace.serve.table.ServedTable;
@@ -12,8 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -26,11 +30,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Asks the application for its pipelines once a second and turns totals into rates. Everything that shows pipelines
- * reads the newest sample, so a thousand readers cost the engine no more than one.
+ * reads the newest sample, so a thousand readers cost the engine no more than one. While nobody reads, it asks less often.
  */
 public final class StatusSampler implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(StatusSampler.class);
+
+    private static final long UNREAD_AFTER_NANOS = TimeUnit.SECONDS.toNanos(15);
+    private static final long UNREAD_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(4_500);
+
+    /** How long the first reader after a pause waits for a new sample. */
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private final Liveness.Watch liveness = new Liveness.Watch("samples the status of pipelines");
     private final Supplier<List<PipelineStatus>> pipelines;
@@ -40,7 +50,10 @@ public final class StatusSampler implements AutoCloseable {
     private final Map<String, PipelineHistory> histories = new ConcurrentHashMap<>();
     private volatile Sample newest = new Sample(0, 0, false, List.of(), Map.of());
     private volatile long sampledNanos = System.nanoTime();
+    private volatile long readNanos = System.nanoTime();
+    private volatile Future<?> wakeUp = CompletableFuture.completedFuture(null);
     private volatile CpuMeter cpuMeter = CpuMeter.NONE;
+    private volatile @Nullable ProcessCpu processCpu;
     private volatile Supplier<@Nullable DiskSpace> diskSpace = () -> null;
     private volatile DiskForecast.@Nullable Report disk;
     private final DiskForecast forecast = new DiskForecast();
@@ -49,6 +62,7 @@ public final class StatusSampler implements AutoCloseable {
     private final Map<String, CpuUse> cpu = new HashMap<>();
     private final Map<String, Long> changesBefore = new HashMap<>();
     private final Recoveries recoveries;
+    private Map<CpuMeter.Part, Long> processNanos = Map.of();
     private Totals last = Totals.NONE;
     private Totals beforeLast = Totals.NONE;
     private boolean failing;
@@ -87,7 +101,7 @@ public final class StatusSampler implements AutoCloseable {
     }
 
     public void start() {
-        var unused = timer.scheduleAtFixedRate(liveness.vital(this::sample), 0, 1, TimeUnit.SECONDS);
+        var unused = timer.scheduleAtFixedRate(liveness.vital(this::sampleIfDue), 0, 1, TimeUnit.SECONDS);
     }
 
     public void measureCpu(CpuMeter meter) {
@@ -106,10 +120,30 @@ public final class StatusSampler implements AutoCloseable {
 
     /** The newest sample. One from before the pipelines were loaded is replaced first, if they are loaded now. */
     public Sample newest() {
+        noteReader();
         if (!newest.isComplete() && hasLoadedPipelines.getAsBoolean()) {
             refresh();
         }
         return newest;
+    }
+
+    private void noteReader() {
+        long nowNanos = System.nanoTime();
+        if (nowNanos - readNanos >= UNREAD_AFTER_NANOS) {
+            try {
+                wakeUp = timer.submit(() -> sample());
+            } catch (RejectedExecutionException e) {
+                // It is closed, and the last sample stays.
+            }
+        }
+        readNanos = nowNanos;
+        Futures.tryGetQuietly(wakeUp, PATIENCE);
+    }
+
+    /** Null if it is not known. */
+    public @Nullable ProcessCpu processCpu() {
+        noteReader();
+        return processCpu;
     }
 
     /** The time since a sample last succeeded. */
@@ -147,6 +181,13 @@ public final class StatusSampler implements AutoCloseable {
         });
     }
 
+    private void sampleIfDue() {
+        long nowNanos = System.nanoTime();
+        if (nowNanos - readNanos < UNREAD_AFTER_NANOS || nowNanos - sampledNanos >= UNREAD_INTERVAL_NANOS) {
+            sample();
+        }
+    }
+
     private void sample() {
         DiskSpace space = diskSpace.get();
         disk = space == null || space.totalBytes() == 0 ? null : forecast.observe(space, System.nanoTime());
@@ -172,13 +213,16 @@ public final class StatusSampler implements AutoCloseable {
     private void sample(List<PipelineStatus> statuses, boolean isComplete, long nowNanos, long nowMillis) {
         double seconds = last.secondsUntil(nowNanos);
         sampleCpu(statuses, seconds);
+        Map<CpuMeter.Part, Long> parts = cpuMeter.processNanos();
+        processCpu = ProcessCpu.between(processNanos, parts, seconds);
+        processNanos = parts;
         List<PipelineStatus> shown = recoveries.observe(statuses);
         List<PipelineView> views = views(shown, last, nowNanos);
         for (PipelineView view : views) {
             if (last.statuses().containsKey(view.summary().name())) {
                 histories
                         .computeIfAbsent(view.summary().name(), name -> new PipelineHistory())
-                        .add(nowMillis, view.summary());
+                        .add(nowMillis, seconds, view.summary());
             }
         }
         Map<String, PipelineStatus> now = new HashMap<>();
