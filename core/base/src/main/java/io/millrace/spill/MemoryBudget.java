@@ -148,9 +148,12 @@ public final class MemoryBudget {
     }
 
     public synchronized boolean isAnyPipelineLoading() {
-        return accounts.stream()
-                .anyMatch(account -> account.weight == LOADING_WEIGHT
-                        && account.usage.owner().kind() == Kind.PIPELINE);
+        for (Account account : accounts) {
+            if (account.weight == LOADING_WEIGHT && account.usage.owner().kind() == Kind.PIPELINE) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** What each owner reported last. Two versions of a pipeline have the same owners. */

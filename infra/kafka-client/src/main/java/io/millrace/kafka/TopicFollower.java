@@ -47,7 +47,7 @@ public final class TopicFollower implements AutoCloseable {
     private static final long MISSING_TOPIC_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long NEW_PARTITIONS_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long BEGINNINGS_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final Duration POLL = Duration.ofMillis(250);
+    private static final Duration POLL = Duration.ofSeconds(1);
     private static final Backoff BACKOFF = Backoff.exponential(Duration.ofMillis(100), Duration.ofSeconds(5));
 
     /** The embedded broker answers a request for offsets only after it has exported their rows, which can take long during a load. */

@@ -34,6 +34,9 @@ public final class FeedPresence implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500);
 
+    /** Both threads of an idle consumer wake at the interval of its retries. */
+    private static final long WAKE_MILLIS = 1_000;
+
     /** By broker and group. */
     private static final Map<String, Member> MEMBERS = new HashMap<>();
 
@@ -134,6 +137,7 @@ public final class FeedPresence implements AutoCloseable {
         Member(KafkaClients clients, String group) {
             consumer = clients.with(ConsumerConfig.GROUP_ID_CONFIG, group)
                     .with(ConsumerConfig.GROUP_PROTOCOL_CONFIG, "classic")
+                    .with(ConsumerConfig.RETRY_BACKOFF_MS_CONFIG, WAKE_MILLIS)
                     .with(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, TIMEOUT.toMillis())
                     .consumer(ConsumerProfile.FOLLOW);
             Threads.startDaemon(group, () -> stay(group));

@@ -22,6 +22,7 @@ public final class DatabaseInput {
     private static final long NONE = -1;
 
     private final TransactionLog log;
+    private final String key;
     private final Set<Integer> sources;
     private final Set<Integer> timedSources;
     private final Supplier<List<String>> caveats;
@@ -34,12 +35,14 @@ public final class DatabaseInput {
     private long earliest = NONE;
 
     private long proposed = NONE;
+    private long newest = NONE;
 
     /** @param timedSources those that get the time of each boundary as their watermark */
     public DatabaseInput(
             TransactionLog log, Set<Integer> sources, Set<Integer> timedSources, Supplier<List<String>> caveats) {
         this.caveats = caveats;
         this.log = log;
+        this.key = "transactions " + log.name();
         this.sources = Set.copyOf(sources);
         this.timedSources = Set.copyOf(timedSources);
     }
@@ -69,7 +72,7 @@ public final class DatabaseInput {
     }
 
     String key() {
-        return "transactions " + log.name();
+        return key;
     }
 
     public boolean has(int source) {
@@ -85,6 +88,7 @@ public final class DatabaseInput {
         }
         proposed = taken;
         for (Boundary boundary : boundaries.tailMap(earliest, true).values()) {
+            newest = boundary.id();
             long rows = rowsUpTo(boundary);
             if (rows > maxRows && proposed != taken) {
                 break;
@@ -105,6 +109,11 @@ public final class DatabaseInput {
             rows += Math.max(0, end - split.position());
         }
         return rows;
+    }
+
+    /** Whether a cut takes all that the stream had at the last proposal. A later boundary wakes the pipeline. */
+    boolean isNewest(Cut cut) {
+        return newest != NONE && cut.boundaries.getOrDefault(key(), NONE) >= newest && proposed == newest;
     }
 
     /** The id of the proposed boundary; negative if there is none yet. */

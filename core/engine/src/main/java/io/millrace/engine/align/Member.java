@@ -205,7 +205,7 @@ public final class Member {
         if (cut != null) {
             isImpatient = false;
             cut.isNewest = now != null
-                    && databases.isEmpty()
+                    && databases.stream().allMatch(input -> input.isNewest(cut))
                     && now.upstream.equals(cut.upstream)
                     && now.limits.equals(cut.limits);
             return cut;

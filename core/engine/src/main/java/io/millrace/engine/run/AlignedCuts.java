@@ -143,7 +143,7 @@ final class AlignedCuts {
         }
         if (!hasSubscribed) {
             hasSubscribed = true;
-            member.readDatabases(databases.subscribe(feeds::signal));
+            member.readDatabases(databases.subscribe(this::onBoundary));
         }
         Cut cut = goal;
         if (cut == null) {
@@ -174,6 +174,13 @@ final class AlignedCuts {
         isAtPoint = true;
         member.completed(cut, step.after().splits(), step.after().endedSources());
         return new Step(step.taken(), advancedWatermarks(cut), cut);
+    }
+
+    /** The loop could only wait for a reader that has yet to hand over its first rows for the boundary, and those wake it. */
+    private void onBoundary() {
+        if (!feeds.isAnyEmptyBefore(databases::newestEnd)) {
+            feeds.signal();
+        }
     }
 
     /** See {@link EpochPace#stepRows}. */

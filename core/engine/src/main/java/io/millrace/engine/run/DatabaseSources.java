@@ -3,6 +3,7 @@ package io.millrace.engine.run;
 import io.millrace.dataflow.Source;
 import io.millrace.dataflow.TransactionLog;
 import io.millrace.engine.align.DatabaseInput;
+import io.millrace.engine.epoch.SplitName;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
 import java.util.ArrayList;
@@ -70,6 +71,14 @@ public final class DatabaseSources implements AutoCloseable {
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(0L);
+    }
+
+    /** Where the newest boundary ends a split; 0 if it does not. */
+    long newestEnd(SplitName split) {
+        Map.Entry<Long, TransactionLog.Boundary> newest =
+                has(split.source()) ? logOf(split.source()).boundaries().lastEntry() : null;
+        Long end = newest == null ? null : newest.getValue().positions().apply(split.split());
+        return end == null ? 0 : end;
     }
 
     private Source source(int index) {

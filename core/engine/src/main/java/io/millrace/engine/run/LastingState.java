@@ -501,7 +501,7 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
         }
         if (!hasSlot
                 && isSnapshotDue(nowMillis)
-                && isPremature()
+                && isPremature(nowMillis)
                 && (nowMillis - beganMillis) / MAX_INTERVALS_APART < settings.snapshotIntervalMillis()) {
             nextSnapshotMillis = nowMillis + Math.min(settings.snapshotIntervalMillis(), RowCaches.SWEEP_MILLIS);
         }
@@ -534,13 +534,18 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
      * During a load, a snapshot is outdated at once, and keeps files on the disk that merges replace. After little work, it costs more than it saves. But
      * only a snapshot tells a pipeline with a mirror that another machine has taken over.
      */
-    private boolean isPremature() {
+    private boolean isPremature(long nowMillis) {
         StateKeeper.Saved last = keeper.last();
         return dataflow.stateMemory().rowCaches().isUnsettled()
                 || (last != null
                         && !settings.folder().hasMirror()
                         && rowsSinceSnapshot < MANY_ROWS
-                        && SnapshotCost.exceedsReplay(last.bytes(), computedNanosSinceSnapshot));
+                        && (SnapshotCost.exceedsReplay(last.bytes(), computedNanosSinceSnapshot)
+                                || SnapshotCost.waitsForTrickle(
+                                        settings.snapshotIntervalMillis(),
+                                        nowMillis - beganMillis,
+                                        settings.nanoTime().getAsLong() - epochBeganNanos,
+                                        computedNanosSinceSnapshot)));
     }
 
     private boolean isLoading() {

@@ -11,7 +11,12 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The counters of a running pipeline. The epoch loop samples those of the operators between epochs; any thread reads them. */
 final class LoopCounters {
-    private static final long INTERVAL_MILLIS = 200;
+    private static final long INTERVAL_MILLIS = 1_000;
+
+    /** A sample measures all state, which so many rows may have changed much. */
+    private static final long MANY_ROWS = 10_000;
+
+    private static final long BUSY_INTERVAL_MILLIS = 200;
 
     private final Graph graph;
     private final SourceFeeds feeds;
@@ -22,7 +27,8 @@ final class LoopCounters {
     private volatile List<SplitCounters> splits = List.of();
 
     private boolean isStale;
-    private long nextSampleMillis = Long.MIN_VALUE;
+    private long sampledMillis = Long.MIN_VALUE;
+    private long sampledRows;
 
     LoopCounters(Graph graph, SourceFeeds feeds, Committer committer, Dataflow dataflow) {
         this.graph = graph;
@@ -43,12 +49,14 @@ final class LoopCounters {
 
     /** When the next sample is due; Long.MAX_VALUE if no epoch has run since the last one. */
     long nextTimerMillis() {
-        return isStale ? nextSampleMillis : Long.MAX_VALUE;
+        long interval = rowsIn.get() - sampledRows >= MANY_ROWS ? BUSY_INTERVAL_MILLIS : INTERVAL_MILLIS;
+        return isStale ? sampledMillis + interval : Long.MAX_VALUE;
     }
 
     void sample(Dataflow dataflow, long nowMillis) {
         isStale = false;
-        nextSampleMillis = nowMillis + INTERVAL_MILLIS;
+        sampledMillis = nowMillis;
+        sampledRows = rowsIn.get();
         nodes = dataflow.counters();
         splits = dataflow.splitCounters();
     }

@@ -27,6 +27,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,9 @@ final class SourceFeeds {
     private final List<PolledReading> polled = new CopyOnWriteArrayList<>();
     private volatile Runnable onChange = () -> {};
     private volatile boolean isHurried;
+
+    /** The sources that read shared tables. */
+    private volatile Set<Integer> shared = Set.of();
 
     /** Whether anything has happened since the loop last looked {@link #ahead}. */
     private volatile boolean hasChanged = true;
@@ -339,6 +343,7 @@ final class SourceFeeds {
 
     /** Has a source read its shared table, if it has one; said before its readers are created. */
     void share(GraphNode.SourceNode node, TableCursors tables) {
+        shared = tables.sources();
         List<Transition.Skip> own = skips;
         tables.share(node, own, batch -> SkippedEvents.without(own, batch));
     }
@@ -442,6 +447,22 @@ final class SourceFeeds {
     /** Whether there is something to take, or all sources have ended. */
     boolean isReady() {
         return locked(this::hasSomething);
+    }
+
+    /** Whether the reader of a shared table has nothing queued, and has yet to reach a position. */
+    boolean isAnyEmptyBefore(ToLongFunction<SplitName> positions) {
+        return locked(() -> {
+            for (int source : shared) {
+                for (Map.Entry<String, SplitQueue> split : feed(source).queues.entrySet()) {
+                    SplitQueue queue = split.getValue();
+                    if (queue.isEmpty()
+                            && queue.position() < positions.applyAsLong(new SplitName(source, split.getKey()))) {
+                        return true;
+                    }
+                }
+            }
+            return false;
+        });
     }
 
     /** Whether batches are queued, and all are from these sources. */

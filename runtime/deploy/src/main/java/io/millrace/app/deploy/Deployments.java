@@ -210,6 +210,9 @@ final class Deployments {
     }
 
     private <T> List<T> all(Function<Path, Optional<T>> reader) {
+        if (!Files.exists(folder)) {
+            return List.of(); // as for most projects, which ask often
+        }
         try {
             return FileTrees.list(folder, ENDING).stream()
                     .flatMap(file -> reader.apply(file).stream())

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SchemaFollower implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SchemaFollower.class);
-    private static final long POLL_MILLIS = 250;
+    private static final long POLL_MILLIS = 1_000;
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long LONGEST_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 

@@ -32,6 +32,10 @@ import org.slf4j.LoggerFactory;
 final class Checkpointer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Checkpointer.class);
     private static final long TICK_MILLIS = 100;
+    /** Between two rounds of maintenance while they find next to nothing to do. */
+    private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long BUSY_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** An unchanged checkpoint is renewed too, because its age decides whether it can be used. */
@@ -56,6 +60,7 @@ final class Checkpointer implements AutoCloseable {
     // The thread's own.
     private final Map<String, Kept> tables = new HashMap<>();
     private final Map<Path, Long> orphanedNanos = new HashMap<>();
+    private long dueNanos = System.nanoTime();
 
     /** A table and its topic. */
     interface Source {
@@ -139,6 +144,7 @@ final class Checkpointer implements AutoCloseable {
             return;
         }
         tables.put(topic, kept);
+        dueNanos = System.nanoTime();
         CheckpointValidator validator = new CheckpointValidator(clients, topic, System.currentTimeMillis());
         try {
             TableFolder.Restored restored = kept.folder.restore(validator, table.memory()::fit);
@@ -155,6 +161,7 @@ final class Checkpointer implements AutoCloseable {
     }
 
     private void beginCheckpoints() {
+        dueNanos = System.nanoTime();
         tables.values().removeIf(kept -> kept.source.table().hasEnded());
         for (Kept kept : tables.values()) {
             attempt(kept, () -> kept.folder.deleteUnused(kept.source.table().storedRows()));
@@ -176,12 +183,19 @@ final class Checkpointer implements AutoCloseable {
     }
 
     private void tick() {
+        long startNanos = System.nanoTime();
+        if (startNanos - dueNanos < 0) {
+            return;
+        }
         tables.values().removeIf(kept -> kept.source.table().hasEnded());
+        boolean isBusy = budget.isAnyPipelineLoading();
         for (Kept kept : tables.values()) {
             if (System.nanoTime() - kept.retryNanos >= 0) {
                 attempt(kept, () -> maintain(kept));
             }
+            isBusy |= kept.isSaveDue;
         }
+        dueNanos = isBusy || System.nanoTime() - startNanos >= BUSY_ROUND_NANOS ? startNanos : startNanos + QUIET_NANOS;
     }
 
     private void maintain(Kept kept) throws IOException {
