@@ -170,7 +170,7 @@ class DatabaseStreamTest {
     }
 
     private void cleanupRemovesOnlyWhatIsNotInUse() throws Exception {
-        String session = postgres.execute(SESSIONS);
+        String session = postgres.execute(SESSIONS + " AND application_name <> 'Millrace types'");
         CommandRun inUse = cleanup(folder.toString());
         assertThat(inUse.exitCode()).isEqualTo(1);
         assertThat(inUse.out()).contains("millrace_postgres", "it is in use");

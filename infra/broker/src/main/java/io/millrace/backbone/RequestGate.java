@@ -152,7 +152,7 @@ final class RequestGate implements AutoCloseable {
         }
         switch (api) {
             case PRODUCE -> attached.beforeProduce(name, clientId);
-            case FETCH -> attached.beforeFetch(name, clientId);
+            case FETCH, SHARE_FETCH -> attached.beforeFetch(name, clientId);
             case LIST_OFFSETS, DELETE_RECORDS -> attached.beforeOffsets(name);
             case INIT_PRODUCER_ID -> attached.beforeFencing(name);
             default -> {}

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.kafka.LocalLog;
 import io.millrace.kafka.LogOverlay;
+import io.millrace.kafka.OverlayWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,6 +18,11 @@ class LogFlusherTest {
 
     /** Protects the topic {@code own} from its first record on, and {@code taken} from its second. */
     private static final class Overlay implements LogOverlay {
+        @Override
+        public OverlayWriter newWriter(String transactionalId) {
+            throw new UnsupportedOperationException();
+        }
+
         @Override
         public void sync() {}
 

@@ -22,7 +22,12 @@ public final class BatchHeaders {
     private BatchHeaders() {}
 
     public static int recordCount(byte[] batch) {
-        return ByteBuffer.wrap(batch).getInt(RECORD_COUNT);
+        return recordCount(batch, 0);
+    }
+
+    /** Of a batch within an array. */
+    public static int recordCount(byte[] bytes, int start) {
+        return ByteBuffer.wrap(bytes).getInt(start + RECORD_COUNT);
     }
 
     /** Puts an uncompressed batch into a transaction. */
@@ -50,6 +55,13 @@ public final class BatchHeaders {
         return compressed(plain, Compression.lz4().build(), RecordBatches.LZ4);
     }
 
+    /** The same for a batch that gets no producer. */
+    public static byte[] compressedWithChecksum(ByteBuffer plain) {
+        byte[] packed = compressed(plain);
+        setChecksum(packed);
+        return packed;
+    }
+
     /**
      * Some batches without a producer, of which the large ones of wide rows are compressed. Those fill a disk, while compressing narrow rows would cost more
      * than computing them. The codec is gzip, the only one that every client has.
@@ -63,7 +75,10 @@ public final class BatchHeaders {
         for (int start = batches.position(); start < batches.limit(); ) {
             int length = RecordBatches.LEADER_EPOCH + batches.getInt(start + RecordBatches.LENGTH);
             ByteBuffer batch = batches.slice(start, length);
-            if (length >= Math.max(MIN_GZIP_BATCH_BYTES, (long) MIN_GZIP_RECORD_BYTES * batch.getInt(RECORD_COUNT))) {
+            if (batch.getShort(RecordBatches.ATTRIBUTES) == 0
+                    && length
+                            >= Math.max(
+                                    MIN_GZIP_BATCH_BYTES, (long) MIN_GZIP_RECORD_BYTES * batch.getInt(RECORD_COUNT))) {
                 byte[] packed = compressed(batch, Compression.gzip().level(1).build(), RecordBatches.GZIP);
                 if (packed.length < length) {
                     setChecksum(packed);

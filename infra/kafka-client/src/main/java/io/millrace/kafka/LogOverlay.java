@@ -20,6 +20,9 @@ public interface LogOverlay {
     /** Returns when no power failure takes the records that it has published. */
     void sync() throws IOException;
 
+    /** A writer that is fenced like a producer with this id. */
+    OverlayWriter newWriter(String transactionalId);
+
     /** A client asks for offsets of a topic, or deletes its records up to an offset. */
     void beforeOffsets(String topic);
 

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -99,6 +100,27 @@ class SharedTablesTest {
         awaitViews();
         awaitOneCopy();
         assertThat(server.log()).doesNotContain("error:", "from scratch");
+    }
+
+    @Test
+    void allCpuTimeHasAPartAndAQuietStreamTakesLittle() throws Exception {
+        Await.until("each part has worked", () -> {
+            Map<String, Double> seconds = cpuSeconds();
+            return Stream.of("pipelines", "feeds", "shared_tables", "broker", "control", "jvm")
+                    .allMatch(part -> seconds.getOrDefault(part, 0.0) > 0);
+        });
+        double before = cpuSeconds().get("feeds");
+        Thread.sleep(5_000);
+        assertThat(cpuSeconds().get("feeds") - before).isLessThan(0.25);
+    }
+
+    private Map<String, Double> cpuSeconds() throws Exception {
+        Map<String, Double> seconds = new TreeMap<>();
+        server.get("/api/cpu")
+                .at("/cpu/parts")
+                .forEach(part -> seconds.put(
+                        part.path("name").asText(), part.path("seconds").asDouble()));
+        return seconds;
     }
 
     @Test

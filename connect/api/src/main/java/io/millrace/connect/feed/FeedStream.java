@@ -47,8 +47,14 @@ public interface FeedStream {
      */
     Map<String, String> open(Set<String> topics) throws InterruptedException;
 
-    /** Writes events, by topic, and the parts of {@code stored} that are not null, in one transaction. */
+    /**
+     * Writes events, by topic, and the parts of {@code stored} that are not null, all or nothing. A power failure may take back a write of only events
+     * and a position, together with all later ones, until {@link #sync}.
+     */
     void write(Map<String, List<FeedEvent>> events, Stored stored) throws InterruptedException;
+
+    /** Returns when no power failure takes what has been written. */
+    void sync() throws InterruptedException;
 
     /** Says, with the next write, what the stream keeps in the source system even while it does not run, as a phrase for people. */
     void setResources(String description);
@@ -64,10 +70,10 @@ public interface FeedStream {
     /** Whether a pipeline needs the time of boundaries to advance while the source is quiet. */
     boolean needsTime();
 
-    /** Sets who is told, on any thread, that a read has asked for all that the source has committed. */
-    default void onSyncRequest(Runnable listener) {}
+    /** Sets who is told, on any thread, that a read has asked for all that the source has committed, or that a reader has come or gone. */
+    default void onRequest(Runnable listener) {}
 
-    /** The number of the newest such request; 0 before the first. */
+    /** The number of the newest request of a read; 0 before the first. */
     default long lastSyncRequest() {
         return 0;
     }

@@ -32,6 +32,10 @@ final class Backfills implements AutoCloseable {
         this.context = context;
     }
 
+    boolean isEmpty() {
+        return running.isEmpty();
+    }
+
     /** @param tables those that are ready for a backfill */
     void start(List<StreamTable> tables) throws Exception {
         List<StreamTable> due = new ArrayList<>(tables);

@@ -18,6 +18,10 @@ final class CommitWaits {
         this.log = log;
     }
 
+    boolean isEmpty() {
+        return marks.isEmpty();
+    }
+
     /** Called when pipelines may read all that the cursor has passed. */
     void serve(Catalog catalog, LogCursor cursor) throws SQLException {
         long request = log.lastSyncRequest();

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How a stream reaches its database.
@@ -15,7 +16,7 @@ record Database(DebeziumConnector.Found connector, Map<String, String> config, S
     private static final long CHECK_INTERVAL_MILLIS = 5_000;
 
     /** Debezium's heartbeats show how far a quiet log has been read. They cost the database nothing. */
-    private static final long HEARTBEAT_MILLIS = 200;
+    static final long HEARTBEAT_MILLIS = 200;
 
     /** Servers and readers of a binary log have numbers that differ; a wide range makes that likely. */
     private static final int FIRST_SERVER_ID = 5_400;
@@ -63,6 +64,16 @@ record Database(DebeziumConnector.Found connector, Map<String, String> config, S
             all.put(DatabaseOptions.HEARTBEAT_SETTING, Long.toString(HEARTBEAT_MILLIS));
         }
         return all;
+    }
+
+    /**
+     * @param settings from {@link #logConfig}
+     * @param offset where to resume; null for the present
+     */
+    LogReader readLog(Map<String, String> settings, @Nullable Map<String, Object> offset, Runnable onRecords) {
+        return Boolean.parseBoolean(settings.get(WalReader.SETTING))
+                ? new WalReader(settings, offset, onRecords)
+                : new DebeziumReader(connector, settings, offset, onRecords);
     }
 
     static String serverId(String reader) {

@@ -75,7 +75,7 @@ final class DatabaseOptions {
     /** The settings that name what a stream keeps outside its topics. A table has the values that its feed had before there were streams. */
     static final Set<String> NAMES = Set.of("slot.name", "publication.name", HISTORY_SETTING);
 
-    private static final String DEBEZIUM = "debezium.";
+    static final String DEBEZIUM = "debezium.";
 
     private static final String POLL_SETTING = "poll.interval.ms";
     private static final String POLL_MILLIS = "100";

@@ -1,5 +1,6 @@
 package io.millrace.connect.cdc;
 
+import io.millrace.base.Pacer;
 import io.millrace.connect.cdc.StreamTable.Phase;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -19,12 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads a database's log for all of its tables, and moves each table through its {@link Phase}s. Debezium is restarted at the last
+ * Reads a database's log for all of its tables, and moves each table through its {@link Phase}s. The log is read again from the last
  * boundary when a table joins or leaves. It runs on the feed's thread.
  */
 final class DatabaseStream implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseStream.class);
-    private static final long WAIT_MILLIS = 100;
+    /** Between two looks while a table joins, or something else is under way. */
+    private static final long BUSY_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private static final long WRITERS_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long CLOCK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -53,6 +56,10 @@ final class DatabaseStream implements AutoCloseable {
     private final Backfill.Context context;
     private final Backfills backfills;
     private final CommitWaits waits;
+    private final Pacer.StreamGate gate = Pacer.OF_PROCESS.streamGate();
+
+    /** Whether another thread has asked for something since the last look. */
+    private volatile boolean isAsked;
 
     // Run state.
     private @Nullable Log log;
@@ -64,11 +71,14 @@ final class DatabaseStream implements AutoCloseable {
     private long lagDueNanos = System.nanoTime();
     private @Nullable Clock clock;
 
-    /** One run of Debezium. */
+    /** How many inspections there had been when the settings of the log were last compared. */
+    private long comparedInspections = -1;
+
+    /** One connection to the log. */
     private record Log(
             Map<String, String> config,
             List<StreamTable> tables,
-            DebeziumReader reader,
+            LogReader reader,
             LogCursor cursor,
             ChangeRouter router) {}
 
@@ -91,52 +101,106 @@ final class DatabaseStream implements AutoCloseable {
         this.context = new Backfill.Context(database, catalog, state, checks, hasRecords::release);
         this.backfills = new Backfills(context);
         this.waits = new CommitWaits(state.log);
-        state.log.onSyncRequest(hasRecords::release);
+        state.log.onRequest(this::ask);
+        requests.onRequest(this::ask);
+    }
+
+    private void ask() {
+        isAsked = true;
+        hasRecords.release();
     }
 
     /** Runs until it fails, or no reader is left. */
     void run() throws Exception {
         checks.inspectSoon();
         while (true) {
-            if (checks.isDue()) {
-                checks.inspectAll(log != null && state.offset == null);
-                if (hasConnected) {
-                    catalog.releaseLog();
-                }
-            }
-            ping();
-            if (log == null || hasConnected) {
-                startLog();
-            }
-            hasRecords.drainPermits();
-            boolean isBusy = log != null && readLog(log);
-            isBusy |= backfills.apply(log != null && hasConnected ? log.cursor() : null);
-            if (log != null && hasConnected) {
-                measureLag(log.cursor());
-                advanceTables(log.cursor());
-                requests.serve(context, log.cursor());
-            }
-            state.publish();
-            if (log != null && hasConnected) {
-                waits.serve(catalog, log.cursor());
-            }
-            state.tables().forEach(this::report);
-            if (!isBusy) {
-                var unused = hasRecords.tryAcquire(WAIT_MILLIS, TimeUnit.MILLISECONDS);
+            boolean isBusy = step();
+            if (isSteady()) {
+                followUntilDue(Objects.requireNonNull(log));
+            } else if (!isBusy) {
+                var unused = hasRecords.tryAcquire(BUSY_WAIT_NANOS, TimeUnit.NANOSECONDS);
             } else if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
         }
     }
 
+    /** Does all that is due; returns whether there may be more. */
+    private boolean step() throws Exception {
+        hasRecords.drainPermits();
+        isAsked = false;
+        if (checks.isDue()) {
+            checks.inspectAll(log != null && state.offset == null);
+            if (hasConnected) {
+                catalog.releaseLog();
+            }
+        }
+        ping();
+        if (log == null || (hasConnected && !isSteady())) {
+            startLog();
+        }
+        boolean waitsForTurn = isSteady() && gate.waitNanos() > 0;
+        boolean isBusy = waitsForTurn || (log != null && readLog(log));
+        isBusy |= backfills.apply(log != null && hasConnected ? log.cursor() : null);
+        if (log != null && hasConnected) {
+            measureLag(log.cursor());
+            advanceTables(log.cursor());
+            requests.serve(context, log.cursor());
+        }
+        state.publish();
+        if (log != null && hasConnected) {
+            waits.serve(catalog, log.cursor());
+        }
+        state.tables().forEach(this::report);
+        return isBusy;
+    }
+
+    /** Whether all tables are current, and nobody waits for the stream. */
+    private boolean isSteady() {
+        return hasConnected
+                && comparedInspections == checks.inspections()
+                && clock == null
+                && state.areAllCurrent()
+                && backfills.isEmpty()
+                && requests.isEmpty()
+                && waits.isEmpty()
+                && (state.pause == null || state.pause.isOver());
+    }
+
+    /** Only passes transactions on, in the rounds of the {@link Pacer}, until something else is due. */
+    private void followUntilDue(Log running) throws Exception {
+        boolean hasInput = true;
+        for (long leftNanos; !isAsked && isSteady() && (leftNanos = untilDueNanos()) > 0; ) {
+            long waitNanos =
+                    !hasInput ? leftNanos : running.reader().isFull() ? 0 : Math.min(leftNanos, gate.waitNanos());
+            if (waitNanos > 0) {
+                hasInput |= hasRecords.tryAcquire(waitNanos, TimeUnit.NANOSECONDS);
+            } else if (Thread.interrupted()) {
+                throw new InterruptedException();
+            } else {
+                hasRecords.drainPermits();
+                hasInput = false;
+                var unused = readLog(running);
+                state.publish();
+            }
+        }
+    }
+
+    private long untilDueNanos() {
+        long now = System.nanoTime();
+        long untilClock = state.log.needsTime() ? clockDueNanos - now : Long.MAX_VALUE;
+        return Math.min(checks.untilDueNanos(), Math.min(pingDueNanos - now, untilClock));
+    }
+
     /**
      * Fails when the database has ended its ordinary sessions. PostgreSQL does that first when it shuts down, and then waits until the
      * reader of its log has left.
      */
-    private void ping() throws SQLException {
+    private void ping() throws SQLException, InterruptedException {
         if (log != null && System.nanoTime() - pingDueNanos >= 0) {
             catalog.requireAsynchronous();
             state.lag.setClock(catalog.clockMillis());
+            state.acknowledge();
             pingDueNanos = System.nanoTime() + PING_INTERVAL_NANOS;
         }
     }
@@ -151,7 +215,7 @@ final class DatabaseStream implements AutoCloseable {
         }
     }
 
-    /** Starts Debezium, or restarts it if it does not deliver exactly the stream's tables. */
+    /** Connects to the log, or reconnects if it does not deliver exactly the stream's tables. */
     private void startLog() throws Exception {
         List<StreamTable> tables = state.joinedTables().stream()
                 .filter(table -> table.phase() != Phase.IMPORTED)
@@ -159,6 +223,7 @@ final class DatabaseStream implements AutoCloseable {
         if (state.names == null || tables.stream().noneMatch(DatabaseStream::isPublished) || checks.isFresh()) {
             return;
         }
+        comparedInspections = checks.inspections();
         Map<String, String> config = database.logConfig(
                 catalog,
                 state.names,
@@ -181,7 +246,7 @@ final class DatabaseStream implements AutoCloseable {
         }
         LogCursor cursor = catalog.cursor(state.offset);
         tables.forEach(table -> table.isStreamed = true);
-        DebeziumReader reader = new DebeziumReader(database.connector(), config, state.offset, hasRecords::release);
+        LogReader reader = database.readLog(config, state.offset, hasRecords::release);
         state.onStored(reader::acknowledge);
         log = new Log(config, tables, reader, cursor, new ChangeRouter(state, checks, catalog, tables, null));
     }
@@ -208,7 +273,7 @@ final class DatabaseStream implements AutoCloseable {
         return table.inspection != null && table.inspection.gap() == null;
     }
 
-    /** Applies what Debezium has delivered; returns whether there was anything. */
+    /** Applies what the log has delivered; returns whether that was more than heartbeats. */
     private boolean readLog(Log running) throws Exception {
         List<SourceRecord> records;
         try {
@@ -225,8 +290,10 @@ final class DatabaseStream implements AutoCloseable {
         catalog.awaitVisible(records);
         running.router().applyUnread(running.reader().takeUnread());
         LogCursor cursor = running.cursor();
+        boolean hasChanges = false;
         for (SourceRecord record : records) {
             RecordKind kind = RecordKind.of(record);
+            hasChanges |= kind != RecordKind.HEARTBEAT || !hasConnected;
             if (kind == RecordKind.ROW) {
                 state.lag.onChange(ChangeRecords.timeMillis((Struct) record.value()));
             }
@@ -252,7 +319,10 @@ final class DatabaseStream implements AutoCloseable {
         if (!records.isEmpty()) {
             heardNanos = System.nanoTime(); // applying them can take long
         }
-        return !records.isEmpty();
+        if (hasChanges) {
+            gate.takeTurn();
+        }
+        return hasChanges;
     }
 
     /** Called between two transactions. */

@@ -19,12 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One instance of Debezium on a thread of its own, so that a stream can read its log and several copies at once. */
-final class DebeziumReader implements AutoCloseable {
+final class DebeziumReader implements LogReader {
     private static final Logger LOG = LoggerFactory.getLogger(DebeziumReader.class);
 
     private static final long OFFER_MILLIS = 100;
     private static final long STOP_MILLIS = 4_000;
     private static final int MAX_UNREAD = 10_000;
+    private static final int LARGE_BATCH_RECORDS = 256;
 
     /** Counts instances: Debezium waits for a minute if its metrics have the names of another one's. */
     private static final AtomicInteger INSTANCES = new AtomicInteger();
@@ -103,8 +104,8 @@ final class DebeziumReader implements AutoCloseable {
         unread.add(unread.size() < MAX_UNREAD ? change : new UnreadChange(change.reason(), null, false));
     }
 
-    /** The changes that Debezium has skipped: at least those of the transactions whose end {@link #take} has returned. */
-    List<UnreadChange> takeUnread() {
+    @Override
+    public List<UnreadChange> takeUnread() {
         List<UnreadChange> taken = List.copyOf(unread);
         taken.forEach(unread::remove);
         return taken;
@@ -136,8 +137,14 @@ final class DebeziumReader implements AutoCloseable {
         }
     }
 
-    /** The next records, without waiting; throws what Debezium has failed with once none are left. */
-    List<SourceRecord> take() throws Exception {
+    @Override
+    public boolean isFull() {
+        List<SourceRecord> next = batches.peek();
+        return next != null && next.size() >= LARGE_BATCH_RECORDS;
+    }
+
+    @Override
+    public List<SourceRecord> take() throws Exception {
         Throwable failed = failure;
         List<SourceRecord> records = batches.poll();
         if (records != null || failed == null) {
@@ -148,17 +155,16 @@ final class DebeziumReader implements AutoCloseable {
         throw (Exception) failed;
     }
 
-    /** Lets the database discard its log up to an offset, which is stored. */
-    void acknowledge(Map<String, Object> offset) {
+    @Override
+    public void acknowledge(Map<String, Object> offset) {
         safeOffset.set(offset);
     }
 
-    /** Stops without waiting. */
-    void stop() {
+    @Override
+    public void stop() {
         isStopped = true;
     }
 
-    /** Stops, and waits a few seconds for the connections to close. */
     @Override
     public void close() {
         stop();

@@ -6,6 +6,7 @@ import io.debezium.connector.postgresql.PostgresConnectorConfig;
 import io.debezium.connector.postgresql.PostgresType;
 import io.debezium.connector.postgresql.PostgresValueConverter;
 import io.debezium.connector.postgresql.TypeRegistry;
+import io.debezium.connector.postgresql.UnchangedToastedReplicationMessageColumn;
 import io.debezium.connector.postgresql.connection.PostgresConnection;
 import io.debezium.connector.postgresql.connection.pgoutput.PgOutputReplicationMessage;
 import io.debezium.relational.Column;
@@ -17,11 +18,17 @@ import io.debezium.relational.TableSchema;
 import io.debezium.relational.TableSchemaBuilder;
 import io.debezium.spi.converter.ConvertedField;
 import io.debezium.spi.converter.CustomConverter;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.data.Field;
+import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
+import org.apache.kafka.connect.data.Struct;
+import org.jspecify.annotations.Nullable;
 import org.postgresql.core.BaseConnection;
 
 /**
@@ -66,21 +73,78 @@ final class LogValues {
 
     /** Decodes the result of {@link #expression}. */
     BinaryValues.Decoder decoder(TableId table, String name, int oid, int modifier, Catalog.Inspection inspection) {
-        PostgresType type = types.get(oid);
-        Column column = column(name, type, modifier);
-        TableSchema schema = schemas.create(
-                config.getTopicNamingStrategy(CommonConnectorConfig.TOPIC_NAMING_STRATEGY),
-                Table.editor().tableId(table).addColumn(column).create(),
-                null,
-                null,
-                null);
-        Field field = schema.valueSchema().fields().get(0);
-        return text -> {
-            Object value = PgOutputReplicationMessage.getValue(
-                    name, type, column.typeExpression(), BinaryValues.text(text), () -> connection, true, types);
-            return ChangeRecords.value(
-                    schema.valueFromColumnData(new Object[] {value}), field, inspection.hasNumericIntervals());
-        };
+        Rows rows = rows(table, List.of(new Definition(name, oid, modifier)));
+        Field field = rows.schema().fields().get(0);
+        return text -> ChangeRecords.value(
+                rows.convert(new Object[] {rows.parse(0, BinaryValues.text(text))}),
+                field,
+                inspection.hasNumericIntervals());
+    }
+
+    /** @param oid of the column's type */
+    record Definition(String name, int oid, int modifier) {}
+
+    Rows rows(TableId table, List<Definition> columns) {
+        return new Rows(table, columns);
+    }
+
+    /** Converts the rows of one table. */
+    final class Rows {
+        private final List<PostgresType> columnTypes = new ArrayList<>();
+        private final List<Column> columns = new ArrayList<>();
+        private final TableSchema schema;
+
+        private Rows(TableId id, List<Definition> definitions) {
+            for (Definition definition : definitions) {
+                PostgresType type = types.get(definition.oid());
+                columnTypes.add(type);
+                columns.add(column(definition.name(), type, definition.modifier()));
+            }
+            Table table = Table.editor().tableId(id).addColumns(columns).create();
+            if (table.columns().size() < columns.size()) {
+                throw new MillraceException(
+                        ErrorCode.UNAVAILABLE,
+                        id + " has columns whose names differ only in case",
+                        "Rename one of them.",
+                        null);
+            }
+            this.schema = schemas.create(
+                    config.getTopicNamingStrategy(CommonConnectorConfig.TOPIC_NAMING_STRATEGY),
+                    table,
+                    null,
+                    null,
+                    null);
+        }
+
+        Schema schema() {
+            return schema.valueSchema();
+        }
+
+        @Nullable
+        Object parse(int column, String text) {
+            Column described = columns.get(column);
+            return PgOutputReplicationMessage.getValue(
+                    described.name(),
+                    columnTypes.get(column),
+                    described.typeExpression(),
+                    text,
+                    () -> connection,
+                    true,
+                    types);
+        }
+
+        /** Stands for a large value that the log has left out. */
+        Object unchanged(int column) {
+            Column described = columns.get(column);
+            return new UnchangedToastedReplicationMessageColumn(
+                            described.name(), columnTypes.get(column), described.typeExpression(), true)
+                    .getValue(() -> connection, true);
+        }
+
+        /** @param values for each column, the result of {@link #parse} or {@link #unchanged}, or null */
+        Struct convert(@Nullable Object[] values) {
+            return schema.valueFromColumnData(values);
+        }
     }
 
     /** The log describes a column only by its type and modifier. */

@@ -63,6 +63,10 @@ public final class PostgresConnector extends DatabaseConnector implements Resour
         config.put("snapshot.isolation.mode", "read_committed"); // a copy needs no snapshot of all tables
         config.put("slot.name", slot);
         config.put("plugin.name", options.get(PLUGIN));
+        config.put(
+                WalReader.SETTING,
+                Boolean.toString(options.get(PLUGIN).equals(PLUGIN.defaultValue())
+                        && WalReader.follows(options.allUnder(DatabaseOptions.DEBEZIUM))));
         config.put("publication.name", slot);
         config.put("publication.autocreate.mode", "filtered"); // see Publication
         config.put("snapshot.mode", snapshotMode(options, options.get(START)));

@@ -41,9 +41,13 @@ final class SnapshotPause implements AutoCloseable {
         cursor.await(position);
     }
 
+    boolean isOver() {
+        return checked.getCount() == 0;
+    }
+
     /** Called by the stream before it applies a record. */
     void before(SourceRecord record, RecordKind kind, LogCursor cursor, StreamState state) throws InterruptedException {
-        if (checked.getCount() == 0) {
+        if (isOver()) {
             return;
         }
         if (cursor.position() >= horizon) {

@@ -16,6 +16,7 @@ final class StreamRequests implements AutoCloseable {
     private static final long STALL_NANOS = TimeUnit.MINUTES.toNanos(3);
 
     private final Queue<Pending<?>> pending = new ConcurrentLinkedQueue<>();
+    private volatile Runnable onRequest = () -> {};
     private volatile boolean isClosed;
 
     /** Work on one table. */
@@ -58,10 +59,19 @@ final class StreamRequests implements AutoCloseable {
         }
     }
 
+    void onRequest(Runnable listener) {
+        onRequest = listener;
+    }
+
+    boolean isEmpty() {
+        return pending.isEmpty();
+    }
+
     /** Waits for the result as long as the stream makes progress. */
     <T> T call(String topic, Request<T> request) throws InterruptedException {
         Pending<T> call = new Pending<>(topic, request);
         pending.add(call);
+        onRequest.run();
         try {
             while (!isClosed && System.nanoTime() - call.progressNanos < STALL_NANOS) {
                 try {

@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -66,6 +65,7 @@ final class StreamState {
     private Tables storedTables;
     private @Nullable Map<String, Object> storedOffset;
     private long positionDueNanos = System.nanoTime();
+    private @Nullable Map<String, Object> unacknowledged;
     private Consumer<Map<String, Object>> onStored = stored -> {};
 
     @JsonIgnoreProperties(ignoreUnknown = true)
@@ -145,9 +145,29 @@ final class StreamState {
         table.release();
     }
 
-    /** Tells a listener each offset that has been stored. */
+    /** Whether each table only takes the log's changes. */
+    boolean areAllCurrent() {
+        for (StreamTable table : tables.values()) {
+            if (table.phase() != StreamTable.Phase.CURRENT || !table.isStreamed || table.widening != null) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Tells a listener the offsets that the disk has; see {@link #acknowledge}. */
     void onStored(Consumer<Map<String, Object>> listener) {
         onStored = listener;
+    }
+
+    /** Lets the database discard its log up to the stored offset. It waits for the disk. */
+    void acknowledge() throws InterruptedException {
+        Map<String, Object> stored = unacknowledged;
+        if (stored != null) {
+            log.sync();
+            onStored.accept(stored);
+            unacknowledged = null;
+        }
     }
 
     /** Has the next offset stored without delay, because reading the log before it again would repeat work. */
@@ -221,7 +241,7 @@ final class StreamState {
         if (hasNewOffset) {
             storedOffset = offset;
             positionDueNanos = System.nanoTime() + positionIntervalNanos;
-            Optional.ofNullable(offset).ifPresent(onStored);
+            unacknowledged = offset;
         }
     }
 }

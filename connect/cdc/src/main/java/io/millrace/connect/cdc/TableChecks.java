@@ -42,6 +42,7 @@ final class TableChecks {
 
     // Run state.
     private long dueNanos = System.nanoTime();
+    private long inspections;
     private final Set<String> copiedAtStart = new HashSet<>();
     private final Set<Finding> logged = new HashSet<>();
     private final List<StreamTable> departed = new ArrayList<>();
@@ -66,8 +67,17 @@ final class TableChecks {
         return isFresh;
     }
 
+    long untilDueNanos() {
+        return dueNanos - System.nanoTime();
+    }
+
+    /** How often it has looked at the catalog, which may have changed the settings for the log. */
+    long inspections() {
+        return inspections;
+    }
+
     boolean isDue() {
-        return System.nanoTime() - dueNanos >= 0 || membership.haveReadersChanged();
+        return untilDueNanos() <= 0 || membership.haveReadersChanged();
     }
 
     void inspectSoon() {
@@ -80,6 +90,7 @@ final class TableChecks {
      */
     void inspectAll(boolean isLogBeingCreated) throws Exception {
         long startNanos = System.nanoTime();
+        inspections++;
         departed.addAll(membership.update());
         if (isFresh) {
             chooseLog();
@@ -141,6 +152,7 @@ final class TableChecks {
 
     /** Inspects one table, whose rows in the log have changed their form. */
     void inspect(StreamTable table) throws Exception {
+        inspections++;
         List<Finding> ofServer = catalog.refresh();
         if (check(table, ofServer)) {
             decide(table);

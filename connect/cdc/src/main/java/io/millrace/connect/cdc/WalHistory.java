@@ -22,7 +22,7 @@ final class WalHistory {
     /** The field of an offset with the time of its commit, in microseconds since 1970. */
     static final String COMMIT_TIME = "millrace_commit_usec";
 
-    private static final long POSTGRES_EPOCH_MICROS =
+    static final long POSTGRES_EPOCH_MICROS =
             TimeUnit.SECONDS.toMicros(Instant.parse("2000-01-01T00:00:00Z").getEpochSecond());
 
     /** From this version on, pgoutput can send logical messages, and later ones skip a transaction of which they send nothing. */

@@ -167,8 +167,14 @@ class PostgresCopyTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"keyed, id, string", "keyless, $rowid, string", "doubles, id, double"})
-    void copiedRowsEqualThoseOfTheLog(String table, String key, String decimals) throws Exception {
+    @CsvSource({
+        "keyed, id, string, false",
+        "keyless, $rowid, string, false",
+        "doubles, id, double, false",
+        "polled, id, string, true"
+    })
+    void copiedRowsEqualThoseOfTheLog(String table, String key, String decimals, boolean isReadByDebezium)
+            throws Exception {
         List<String[]> columns = VALUES.formatted(MOMENTS, TEXTS, "x".repeat(200))
                 .transform(all -> Stream.of(all.split("\n")))
                 .map(line -> line.split(" \\| "))
@@ -187,6 +193,9 @@ class PostgresCopyTest {
         execute(insert);
         Map<String, String> options = options(table);
         options.put("debezium.decimal.handling.mode", decimals);
+        if (isReadByDebezium) {
+            options.put("debezium.poll.interval.ms", "50");
+        }
         try (FollowedTable feed =
                 FollowedTable.start(new PostgresConnector(), broker.bootstrapServers(), table, List.of(key), options)) {
             Map<String, String> copied = feed.awaitRecords(rows);

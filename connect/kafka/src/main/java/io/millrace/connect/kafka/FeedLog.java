@@ -122,6 +122,7 @@ final class FeedLog implements FeedOutput, AutoCloseable {
     /** Erases what the broker has of a stream; its topics stay. */
     void eraseStream() throws InterruptedException {
         var unused = writer.write(Map.of(), StreamLog.erasure(feed.writer()));
+        writer.sync();
     }
 
     @Override
@@ -220,7 +221,7 @@ final class FeedLog implements FeedOutput, AutoCloseable {
     /** The broker, while it does not answer. */
     @Nullable
     String waitingFor() {
-        return writer.retries().waitingFor();
+        return writer.waitingFor();
     }
 
     @Override

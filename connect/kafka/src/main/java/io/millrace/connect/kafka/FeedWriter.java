@@ -9,6 +9,7 @@ import io.millrace.dataflow.DeadLetter;
 import io.millrace.kafka.CompactedTopic;
 import io.millrace.kafka.ConsumerProfile;
 import io.millrace.kafka.InternalTopics;
+import io.millrace.kafka.LocalLog;
 import io.millrace.kafka.ProduceClient;
 import io.millrace.kafka.TopicScanner;
 import io.millrace.spill.MemoryBudget;
@@ -40,7 +41,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the events of a feed or stream in transactions, together with its records in the compacted topic {@value InternalTopics#FEEDS}.
+ * Writes the events of a feed or stream in transactions or as {@link LocalCommits}, together with its records in the compacted topic {@value InternalTopics#FEEDS}.
  * Used by the feed's thread.
  */
 final class FeedWriter implements AutoCloseable {
@@ -63,6 +64,9 @@ final class FeedWriter implements AutoCloseable {
     private final TransactionalTable written;
     private final DeadLetterTopic deadLetters;
 
+    /** Null unless it writes a stream to the embedded broker, without settings of a producer. */
+    private final @Nullable LocalCommits local;
+
     // Run state.
     private volatile boolean hasWrittenEvents;
     private long writes;
@@ -74,16 +78,17 @@ final class FeedWriter implements AutoCloseable {
     /**
      * @param name of the feed's topic, or of the stream
      * @param table for messages
-     * @param compresses unless the properties say otherwise
+     * @param isStream then it compresses unless the properties say otherwise, and a write may need a {@link #sync}
      */
-    FeedWriter(String name, String table, boolean isKeyed, ClientProperties given, boolean compresses) {
+    FeedWriter(String name, String table, boolean isKeyed, ClientProperties given, boolean isStream) {
         this.name = name;
         this.table = table;
         this.isKeyed = isKeyed;
-        this.properties = compresses ? given.withDefaultCompression("lz4") : given;
+        this.properties = isStream ? given.withDefaultCompression("lz4") : given;
         this.retries = BrokerRetries.whileWriting(properties, table);
         String writer = "millrace-feed-" + name;
         this.transactions = new Transactions(properties, writer, LINEAGE, retries);
+        boolean sendsBatches = isStream && given.given().keySet().stream().allMatch(ProduceClient::follows);
         this.written = new TransactionalTable(
                 table,
                 writer,
@@ -92,8 +97,14 @@ final class FeedWriter implements AutoCloseable {
                 false,
                 null,
                 null,
-                compresses && given.given().keySet().stream().allMatch(ProduceClient::follows));
+                sendsBatches);
         this.deadLetters = new DeadLetterTopic(properties.bootstrapServers(), "feed of " + table);
+        this.local = given.clients()
+                .localLog()
+                .flatMap(LocalLog::overlay)
+                .filter(log -> sendsBatches)
+                .map(log -> new LocalCommits(log, writer, () -> commit(new ArrayList<>())))
+                .orElse(null);
     }
 
     /** Ends what another process has begun to write under this name, and stops that process from writing more. */
@@ -154,19 +165,41 @@ final class FeedWriter implements AutoCloseable {
      */
     Map<TopicPartition, Long> write(Map<String, List<FeedEvent>> events, Map<String, ? extends @Nullable String> stored)
             throws InterruptedException {
-        List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();
-        long nowMillis = System.currentTimeMillis();
-        events.forEach((topic, ofTopic) -> ofTopic.forEach(event -> records.add(record(topic, event, nowMillis))));
-        boolean hasEvents = !records.isEmpty();
-        stored.forEach((key, value) -> records.add(
+        boolean hasEvents = events.values().stream().anyMatch(ofTopic -> !ofTopic.isEmpty());
+        List<ProducerRecord<byte[], byte[]>> positions = new ArrayList<>();
+        stored.forEach((key, value) -> positions.add(
                 new ProducerRecord<>(InternalTopics.FEEDS, 0, bytes(key), value == null ? null : bytes(value))));
-        if (records.isEmpty()) {
+        if (!hasEvents && positions.isEmpty()) {
             return Map.of();
         }
-        Map<TopicPartition, Long> ends = new HashMap<>(commit(records));
+        Map<TopicPartition, Long> ends = local == null ? null : local.tryCommit(events, positions);
+        ends = ends == null ? writeTransaction(events, positions) : ends;
         if (hasEvents) {
             hasWrittenEvents = true;
         }
+        return ends;
+    }
+
+    /** Returns when no power failure takes what was written. */
+    void sync() {
+        Optional.ofNullable(local).ifPresent(LocalCommits::sync);
+    }
+
+    /** The broker or its disk, while a write waits for them. From any thread. */
+    @Nullable
+    String waitingFor() {
+        String broker = retries.waitingFor();
+        return broker != null || local == null ? broker : local.waitingFor();
+    }
+
+    private Map<TopicPartition, Long> writeTransaction(
+            Map<String, List<FeedEvent>> events, List<ProducerRecord<byte[], byte[]>> positions)
+            throws InterruptedException {
+        List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();
+        long nowMillis = System.currentTimeMillis();
+        events.forEach((topic, ofTopic) -> ofTopic.forEach(event -> records.add(record(topic, event, nowMillis))));
+        records.addAll(positions);
+        Map<TopicPartition, Long> ends = new HashMap<>(commit(records));
         List<DeadLetter> refused = written.refusals().take();
         if (!refused.isEmpty()) {
             ends.putAll(write(isKeyed ? outdated(events, refused) : Map.of(), Map.of()));
@@ -181,13 +214,22 @@ final class FeedWriter implements AutoCloseable {
     }
 
     private ProducerRecord<byte[], byte[]> record(String topic, FeedEvent event, long nowMillis) {
-        long millis = event.timestampMillis() > nowMillis + MAX_AHEAD_MILLIS ? nowMillis : event.timestampMillis();
         if (!event.headers().equals(lastTexts)) {
             lastTexts = event.headers();
-            lastHeaders = new ArrayList<>();
-            lastTexts.forEach((header, text) -> lastHeaders.add(new RecordHeader(header, bytes(text))));
+            lastHeaders = headers(lastTexts);
         }
-        return new ProducerRecord<>(topic, null, millis, event.key(), event.value(), lastHeaders);
+        return new ProducerRecord<>(
+                topic, null, timestampMillis(event, nowMillis), event.key(), event.value(), lastHeaders);
+    }
+
+    static long timestampMillis(FeedEvent event, long nowMillis) {
+        return event.timestampMillis() > nowMillis + MAX_AHEAD_MILLIS ? nowMillis : event.timestampMillis();
+    }
+
+    static List<Header> headers(Map<String, String> texts) {
+        List<Header> headers = new ArrayList<>();
+        texts.forEach((header, text) -> headers.add(new RecordHeader(header, bytes(text))));
+        return headers;
     }
 
     private Map<TopicPartition, Long> commit(List<ProducerRecord<byte[], byte[]>> records) throws InterruptedException {
@@ -295,7 +337,9 @@ final class FeedWriter implements AutoCloseable {
      * transaction cannot begin before that, so an empty one serves as a barrier.
      */
     void awaitOwnWrites() throws InterruptedException {
-        var unused = commit(new ArrayList<>());
+        if (local == null || !local.isActive()) {
+            var unused = commit(new ArrayList<>());
+        }
     }
 
     /** Reads all records with a key that have been committed to a topic. */
@@ -349,6 +393,7 @@ final class FeedWriter implements AutoCloseable {
 
     @Override
     public void close() {
+        Optional.ofNullable(local).ifPresent(LocalCommits::close);
         transactions.close();
         deadLetters.close();
     }

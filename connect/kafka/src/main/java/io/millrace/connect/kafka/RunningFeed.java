@@ -135,6 +135,7 @@ final class RunningFeed {
         synchronized (RUNNING) {
             RunningFeed running = RUNNING.computeIfAbsent(place, RunningFeed::new);
             running.readers.add(reader);
+            running.boundaries.wakeStream();
             FeedLog log = running.log();
             if (log != null) {
                 log.stopAtGap(reader);
@@ -158,6 +159,7 @@ final class RunningFeed {
         Runner stopped;
         synchronized (RUNNING) {
             readers.remove(reader);
+            boundaries.wakeStream();
             if (readers.isEmpty()) {
                 RUNNING.values().remove(this);
             }

@@ -32,7 +32,7 @@ final class StreamBoundaries implements TransactionLog {
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
     private final NavigableMap<Long, CompletableFuture<Long>> syncs = new ConcurrentSkipListMap<>();
-    private volatile Runnable onSyncRequest = () -> {};
+    private volatile Runnable onRequest = () -> {};
 
     // Guarded by this.
     private long lastSyncRequest;
@@ -108,12 +108,17 @@ final class StreamBoundaries implements TransactionLog {
         CompletableFuture<Long> result = new CompletableFuture<>();
         syncs.values().removeIf(CompletableFuture::isDone);
         syncs.put(++lastSyncRequest, result);
-        onSyncRequest.run();
+        onRequest.run();
         return result;
     }
 
-    void onSyncRequest(Runnable listener) {
-        onSyncRequest = listener;
+    void onRequest(Runnable listener) {
+        onRequest = listener;
+    }
+
+    /** A reader has come or gone. */
+    void wakeStream() {
+        onRequest.run();
     }
 
     synchronized long lastSyncRequest() {

@@ -163,7 +163,15 @@ final class StreamLog implements FeedStream, AutoCloseable {
         } catch (MillraceException e) {
             throw e.code() == ErrorCode.IN_USE ? explainFencing(e) : e;
         }
+        if (unwritten.keySet().stream().anyMatch(key -> !key.equals(name))) {
+            writer.sync();
+        }
         unwritten.clear();
+    }
+
+    @Override
+    public void sync() throws InterruptedException {
+        writer.sync();
     }
 
     /** A process that takes over one of the topics has to fence the whole stream, which then restarts without that topic. */
@@ -193,8 +201,8 @@ final class StreamLog implements FeedStream, AutoCloseable {
     }
 
     @Override
-    public void onSyncRequest(Runnable listener) {
-        boundaries.onSyncRequest(listener);
+    public void onRequest(Runnable listener) {
+        boundaries.onRequest(listener);
     }
 
     @Override

@@ -83,8 +83,32 @@ public final class RecordBatchWriter {
 
     /** Adds a record to the open batch, or opens one. Returns false if the open batch is full. */
     public boolean tryAdd(long offset, long millis, @Nullable ByteSink key, @Nullable ByteSink value, byte[] headers) {
+        return tryAdd(
+                offset,
+                millis,
+                key == null ? null : key.bytes(),
+                key == null ? -1 : key.size(),
+                value == null ? null : value.bytes(),
+                value == null ? -1 : value.size(),
+                headers);
+    }
+
+    /** The same for whole arrays. */
+    public boolean tryAdd(long offset, long millis, byte @Nullable [] key, byte @Nullable [] value, byte[] headers) {
+        return tryAdd(
+                offset, millis, key, key == null ? -1 : key.length, value, value == null ? -1 : value.length, headers);
+    }
+
+    private boolean tryAdd(
+            long offset,
+            long millis,
+            byte @Nullable [] key,
+            int keySize,
+            byte @Nullable [] value,
+            int valueSize,
+            byte[] headers) {
         long millisDelta = records == 0 ? 0 : millis - timestampMillis;
-        int contentBytes = varintSize(millisDelta) + fieldSize(key) + fieldSize(value) + headers.length;
+        int contentBytes = varintSize(millisDelta) + fieldSize(keySize) + fieldSize(valueSize) + headers.length;
         int maxRecordBytes = contentBytes + 11;
         if (records > 0 && out.size() - start + maxRecordBytes > maxBatchBytes) {
             return false;
@@ -103,21 +127,22 @@ public final class RecordBatchWriter {
         out.put((byte) 0); // attributes
         out.putVarint(zigzag(millisDelta));
         out.putVarint(zigzag(offsetDelta));
-        putField(key);
-        putField(value);
+        putField(key, keySize);
+        putField(value, valueSize);
         out.put(headers);
         return true;
     }
 
-    private void putField(@Nullable ByteSink field) {
-        out.putVarint(zigzag(field == null ? -1 : field.size()));
+    /** @param size -1 for null */
+    private void putField(byte @Nullable [] field, int size) {
+        out.putVarint(zigzag(size));
         if (field != null) {
-            out.put(field.bytes(), 0, field.size());
+            out.put(field, 0, size);
         }
     }
 
-    private static int fieldSize(@Nullable ByteSink field) {
-        return field == null ? 1 : varintSize(field.size()) + field.size();
+    private static int fieldSize(int size) {
+        return varintSize(size) + Math.max(0, size);
     }
 
     private static long zigzag(long value) {

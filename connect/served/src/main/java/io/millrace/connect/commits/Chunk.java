@@ -123,6 +123,13 @@ final class Chunk {
     private void encode(
             Content content, Selection selection, long timestampMillis, long[] from, RecordBatchWriter[] out) {
         Batch rows = content.rows();
+        if (table.layout().hasBatches()) {
+            int partition = content.partition(0);
+            if (start(partition) >= from[partition]) {
+                out[partition].addBatches(BatchRows.at(rows, start(partition), offsets.leaderEpochs()[partition]));
+            }
+            return;
+        }
         BitSet kept = selection.kept();
         EpochHeader header = selection.header();
         EpochHeader shortForm = new EpochHeader(header.writer(), header.epoch());

@@ -55,7 +55,7 @@ final class Coalescing {
 
     static boolean appliesTo(TableLayout layout) {
         return layout.hasKey()
-                && !layout.hasRecords()
+                && layout.hasColumns()
                 && keyTypes(layout).stream().map(PhysicalType::of).allMatch(KEY_TYPES::contains);
     }
 

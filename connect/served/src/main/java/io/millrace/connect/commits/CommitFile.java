@@ -23,7 +23,8 @@ import org.apache.flink.core.memory.DataOutputSerializer;
  * may append; all else is thread-safe.
  */
 final class CommitFile {
-    static final int VERSION = 2;
+    /** No checksum covers it, so it differs from each earlier one in two bits. */
+    static final int VERSION = 4;
 
     private final Path path;
     private final long number;

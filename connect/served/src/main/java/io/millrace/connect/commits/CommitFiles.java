@@ -99,6 +99,8 @@ final class CommitFiles {
     private static int @Nullable [] partitions(LoggedTable table, Batch rows, int partitionCount, long turn) {
         if (partitionCount == 1) {
             return null;
+        } else if (table.layout().hasBatches()) {
+            return new int[] {BatchRows.partition(rows)};
         } else if (table.layout().hasKey()) {
             int[] ofKeys = table.encoderForTopic().partitions(rows, partitionCount);
             if (table.layout().hasRecords()) {
@@ -119,7 +121,9 @@ final class CommitFiles {
             CommitFormat.writeTable(number, table, buffer);
         }
         long[] starts = next.clone();
-        if (content.partitions() == null) {
+        if (table.layout().hasBatches()) {
+            next[content.partition(0)] += BatchRows.recordCount(content.rows());
+        } else if (content.partitions() == null) {
             next[0] += content.rows().size();
         } else {
             for (int row = 0; row < content.rows().size(); row++) {

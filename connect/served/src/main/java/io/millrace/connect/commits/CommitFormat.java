@@ -1,6 +1,7 @@
 package io.millrace.connect.commits;
 
 import io.millrace.base.FileAppend;
+import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.ServedFormat.EpochHeader;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -24,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * TABLE   1, number (int), topic (UTF), topic id (two longs), {@link TableLayout#write}; before the table's first rows in each file
  * ROWS    2, table number (int), partitions (int), for each: first offset, end offset (longs) and leader epoch (int);
  *         {@link TableLayout#writeRows}; if there are several partitions, that of each row (int)
- * COMMIT  3, the long form of the epoch header (bytes), markers (int), for each: key and value (bytes);
+ * COMMIT  3, the long form of the epoch header (bytes), markers (int), for each: key (bytes); since version 4: topic (UTF), and
+ *         whether it has a value (byte); value (bytes);
  *         since version 2: input positions (int), for each: topic (UTF), partition (int), topic id (two longs), end offset (long);
  *         epoch records (byte: 0 none, 1 plain, 2 with all bits inverted): their file (UTF), their offset in it (long), the records (bytes)
  * SYNCED  4, the size of the file that the disk had when this was written (long); since version 2
@@ -104,7 +106,12 @@ final class CommitFormat {
         out.writeInt(commit.markers().size());
         for (LogWriter.Marker marker : commit.markers()) {
             writeBytes(marker.key(), out);
-            writeBytes(marker.value(), out);
+            out.writeUTF(marker.topic());
+            byte[] value = marker.value();
+            out.writeBoolean(value != null);
+            if (value != null) {
+                writeBytes(value, out);
+            }
         }
         writeInputs(commit.inputs(), out);
         CommitFile.endFrame(out, body);
@@ -182,7 +189,7 @@ final class CommitFormat {
     static CommitScanner.End readCommits(CommitFile file, Topics topics, List<Commit> commits) throws IOException {
         Map<Integer, LoggedTable> tables = new HashMap<>();
         List<Chunk> chunks = new ArrayList<>();
-        return new CommitScanner(file.path()).scan((body, position) -> {
+        return new CommitScanner(file.path()).scan((body, position, version) -> {
             DataInputDeserializer in = new DataInputDeserializer(body);
             switch (in.readByte()) {
                 case TABLE -> {
@@ -199,7 +206,7 @@ final class CommitFormat {
                     }
                 }
                 case COMMIT -> {
-                    commits.add(readCommit(in, chunks));
+                    commits.add(readCommit(in, chunks, version));
                     chunks.clear();
                 }
                 case SYNCED -> {}
@@ -219,14 +226,16 @@ final class CommitFormat {
         return offsets;
     }
 
-    private static Commit readCommit(DataInputDeserializer in, List<Chunk> chunks) throws IOException {
+    private static Commit readCommit(DataInputDeserializer in, List<Chunk> chunks, int version) throws IOException {
         EpochHeader header = EpochHeader.decode(readBytes(in));
         if (header == null) {
             throw new IOException("a commit has a malformed header");
         }
         List<LogWriter.Marker> markers = new ArrayList<>();
         for (int count = in.readInt(); count > 0; count--) {
-            markers.add(new LogWriter.Marker(readBytes(in), readBytes(in)));
+            byte[] key = readBytes(in);
+            String topic = version < 4 ? InternalTopics.EPOCHS : in.readUTF();
+            markers.add(new LogWriter.Marker(topic, key, version < 4 || in.readBoolean() ? readBytes(in) : null));
         }
         return new Commit(header, markers, chunks, in.available() > 0 ? readInputs(in) : CommitInputs.NONE);
     }

@@ -5,9 +5,9 @@ import io.millrace.base.DamagedFileException;
 import io.millrace.base.Threads;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.LocalLog;
 import io.millrace.kafka.LogOverlay;
+import io.millrace.kafka.OverlayWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
@@ -113,10 +113,15 @@ public final class CommitLog implements LogOverlay, AutoCloseable {
 
     /** A writer for one start of a pipeline, or for editable tables. Its commits never wait for the disk. */
     public LogWriter newWriter() {
-        return new LogWriter(this);
+        return new LogWriter(this, true);
     }
 
-    /** Returns when no power failure takes the commits to editable tables so far. Callers that wait together share one flush. */
+    @Override
+    public OverlayWriter newWriter(String transactionalId) {
+        return new BatchCommits(this, transactionalId);
+    }
+
+    /** Returns when no power failure takes the commits so far that have no input, such as those to editable tables. Callers that wait together share one flush. */
     public void syncEdits() throws IOException {
         queue.syncFile();
     }
@@ -146,7 +151,7 @@ public final class CommitLog implements LogOverlay, AutoCloseable {
 
     @Override
     public LocalLog.Partition over(TopicPartition name, LocalLog.Partition stored, Runnable onChange) {
-        if (name.topic().equals(InternalTopics.EPOCHS)) {
+        if (Export.MARKER_TOPICS.contains(name.topic())) {
             try {
                 beforeOffsets(name.topic()); // markers have no offsets before their export
             } catch (RuntimeException e) {
@@ -171,7 +176,7 @@ public final class CommitLog implements LogOverlay, AutoCloseable {
     @Override
     public void beforeOffsets(String topic) {
         Reservation reservation = reservations.get(topic);
-        if (topic.equals(InternalTopics.EPOCHS)) {
+        if (Export.MARKER_TOPICS.contains(topic)) {
             await(queue.exportAll());
         } else if (reservation != null && reservation.topic().hasPending()) {
             await(queue.export(reservation.writer()));
@@ -182,11 +187,15 @@ public final class CommitLog implements LogOverlay, AutoCloseable {
     public void beforeFetch(String topic, String clientId) {
         Reservation reservation = reservations.get(topic);
         Subscription tables = subscription;
-        if (reservation != null
-                && clientId.startsWith(OWN_CLIENTS)
-                && (tables == null || !tables.clientId().equals(clientId))) {
+        if (reservation == null || (tables != null && tables.clientId().equals(clientId))) {
+            return;
+        }
+        boolean isFirst = reservation.topic().noteConsumer();
+        if (clientId.startsWith(OWN_CLIENTS)) {
             reservation.topic().watch();
             beforeOffsets(topic);
+        } else if (isFirst) {
+            var unused = queue.export(reservation.writer());
         }
     }
 

@@ -17,7 +17,7 @@ final class CommitScanner implements ReadableFiles {
     /** Takes the body of a frame, which starts at a position of the file. */
     @FunctionalInterface
     interface FrameVisitor {
-        void visit(ByteBuffer body, long position) throws IOException;
+        void visit(ByteBuffer body, long position, int version) throws IOException;
     }
 
     /**
@@ -37,12 +37,12 @@ final class CommitScanner implements ReadableFiles {
         try (FrameReader frames = new FrameReader(this, name, FrameFormat.PLAIN, 0)) {
             int version = size < Integer.BYTES ? 0 : frames.readInt();
             long end = 0;
-            if (version < 0 || version > CommitFile.VERSION) {
+            if (version < 0 || (version > 2 && version != CommitFile.VERSION)) {
                 throw new DamagedFileException(name, "it has version " + version + ", unless a later release wrote it");
             } else if (version > 0) {
                 end = frames.position();
                 for (ByteBuffer body = frames.nextInLog(); body != null; body = frames.nextInLog()) {
-                    visitor.visit(body, end + FrameFormat.HEADER_BYTES);
+                    visitor.visit(body, end + FrameFormat.HEADER_BYTES, version);
                     end = frames.position();
                 }
             } else if (size >= 2 * Integer.BYTES && frames.readInt() != 0) {

@@ -2,7 +2,6 @@ package io.millrace.connect.commits;
 
 import io.millrace.base.AtomicFile;
 import io.millrace.base.FileAppend;
-import io.millrace.connect.format.ByteSink;
 import io.millrace.connect.records.RecordBatchWriter;
 import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.LocalLog;
@@ -11,7 +10,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -21,12 +19,12 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
-/** Writes commits to their topics, and their markers to {@link InternalTopics#EPOCHS}. Every step can be repeated after a failure. For one thread. */
+/** Writes commits to their topics, and then their markers. Every step can be repeated after a failure. For one thread. */
 final class Export {
+    static final List<String> MARKER_TOPICS = List.of(InternalTopics.EPOCHS, InternalTopics.FEEDS);
+
     /** With fewer rows, leaving some out saves little, and consumers get every value. */
     private static final int MIN_COALESCED_ROWS = 4_096;
-
-    private static final int MARKERS_PER_BATCH = 64;
 
     /** About what it takes to export a row. A longer interval saves that only for rows that are coalesced. */
     private static final long ROW_NANOS = 1_000;
@@ -36,7 +34,10 @@ final class Export {
 
     private final LocalLog log;
     private final Encoder encoder;
-    private final Map<ByteBuffer, LogWriter.Marker> markers = new LinkedHashMap<>();
+
+    /** By topic and key. */
+    private final Map<String, Map<ByteBuffer, LogWriter.Marker>> markers = new HashMap<>();
+
     private final Set<ReservedTopic> unsynced = new HashSet<>();
 
     /** The epoch logs whose records only the commit log protects. */
@@ -99,8 +100,9 @@ final class Export {
         for (ReservedTopic topic : topics) {
             topic.export().finish();
         }
-        commits.forEach(commit ->
-                commit.markers().forEach(marker -> markers.put(ByteBuffer.wrap(marker.key()), marker)));
+        commits.forEach(commit -> commit.markers()
+                .forEach(marker -> markers.computeIfAbsent(marker.topic(), first -> new LinkedHashMap<>())
+                        .put(ByteBuffer.wrap(marker.key()), marker)));
         for (Commit commit : commits) {
             FileAppend records = commit.inputs().records();
             if (records != null) {
@@ -138,35 +140,39 @@ final class Export {
 
     /** The disk has to have the commits first: a marker must never survive the rows that it stands for. */
     void writeMarkers() throws IOException {
-        if (markers.isEmpty() || log.partitionCount(InternalTopics.EPOCHS) == 0) {
-            markers.clear();
-            return;
-        }
-        LogAppender epochs = epochs();
-        List<LogWriter.Marker> all = new ArrayList<>(markers.values());
-        for (int first = 0; first < all.size(); first += MARKERS_PER_BATCH) {
-            RecordBatchWriter batch = new RecordBatchWriter(TopicExport.MAX_BATCH_BYTES);
-            batch.use(System.currentTimeMillis(), epochs.leaderEpoch());
-            for (int i = first; i < Math.min(all.size(), first + MARKERS_PER_BATCH); i++) {
-                batch.add(i - first, field(all.get(i).key()), field(all.get(i).value()), RecordBatchWriter.headers());
+        for (String topic : MARKER_TOPICS) {
+            Map<ByteBuffer, LogWriter.Marker> newest = markers.get(topic);
+            if (newest != null && log.partitionCount(topic) > 0) {
+                writeMarkers(List.copyOf(newest.values()), appender(topic));
             }
-            epochs.produce(batch.batches());
+            markers.remove(topic);
         }
-        markers.clear();
     }
 
-    private LogAppender epochs() throws IOException {
-        LogAppender epochs = log.appender(new TopicPartition(InternalTopics.EPOCHS, 0));
-        if (epochs == null) {
-            throw new IOException("the broker does not serve " + InternalTopics.EPOCHS);
+    private static void writeMarkers(List<LogWriter.Marker> all, LogAppender topic) {
+        RecordBatchWriter batch = new RecordBatchWriter(topic.maxBatchBytes());
+        for (int next = 0; next < all.size(); batch.clear()) {
+            batch.use(System.currentTimeMillis(), topic.leaderEpoch());
+            for (int first = next;
+                    next < all.size()
+                            && batch.tryAdd(
+                                    next - first,
+                                    System.currentTimeMillis(),
+                                    all.get(next).key(),
+                                    all.get(next).value(),
+                                    RecordBatchWriter.headers()); ) {
+                next++;
+            }
+            topic.produce(batch.batches());
         }
-        return epochs;
     }
 
-    private static ByteSink field(byte[] bytes) {
-        ByteSink field = new ByteSink();
-        field.put(bytes);
-        return field;
+    private LogAppender appender(String topic) throws IOException {
+        LogAppender appender = log.appender(new TopicPartition(topic, 0));
+        if (appender == null) {
+            throw new IOException("the broker does not serve " + topic);
+        }
+        return appender;
     }
 
     /** Returns when the disk has all that was written, so that the commit log need not keep it. */
@@ -185,8 +191,10 @@ final class Export {
             }
         }
         epochLogs.clear();
-        if (log.partitionCount(InternalTopics.EPOCHS) > 0) {
-            epochs().sync();
+        for (String topic : MARKER_TOPICS) {
+            if (log.partitionCount(topic) > 0) {
+                appender(topic).sync();
+            }
         }
     }
 }

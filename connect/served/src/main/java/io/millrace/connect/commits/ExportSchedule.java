@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when commits are exported. Most wait for a common tick, whose interval keeps the export's fixed cost at a twentieth of a core. It
+ * Decides when commits are exported. Most that have a consumer wait for a common tick, whose interval keeps the export's fixed cost at a twentieth of a core. It
  * reads no clock, and is used under the log's lock.
  *
  * @param <W> a pipeline's writer
@@ -16,6 +16,12 @@ import java.util.concurrent.TimeUnit;
 final class ExportSchedule<W, C> {
     /** In place of an interval: the commit waits for the next tick. */
     static final long AT_TICK = -1;
+
+    /** In place of an interval: nobody reads the topics, so the commit waits until somebody does, or until {@link #MAX_UNREAD_NANOS}. */
+    static final long ON_DEMAND = -2;
+
+    /** Then all is exported at once, so that the log's file can go. */
+    static final long MAX_UNREAD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     static final long MIN_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     static final long MAX_TICK_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -30,6 +36,7 @@ final class ExportSchedule<W, C> {
     private long tickNanos;
     private long lastCostNanos;
     private long syncNanos = NEVER;
+    private long allNanos = NEVER;
 
     /** The earliest time of all backlogs. */
     private long earliestNanos = NEVER;
@@ -51,12 +58,14 @@ final class ExportSchedule<W, C> {
 
     /**
      * @param nowNanos here and elsewhere, since the schedule was created
-     * @param intervalNanos how long the commit waits at most, or {@link #AT_TICK}
+     * @param intervalNanos how long the commit waits at most, {@link #AT_TICK} or {@link #ON_DEMAND}
      */
     void add(W writer, C commit, long intervalNanos, long nowNanos) {
         Backlog<C> backlog = backlogs.computeIfAbsent(writer, first -> new Backlog<>());
         backlog.commits.add(commit);
-        if (intervalNanos == AT_TICK) {
+        if (intervalNanos == ON_DEMAND) {
+            allNanos = Math.min(allNanos, nowNanos + MAX_UNREAD_NANOS);
+        } else if (intervalNanos == AT_TICK) {
             backlog.waitsForTick = true;
             isAnyWaitingForTick = true;
         } else {
@@ -86,10 +95,12 @@ final class ExportSchedule<W, C> {
 
     /** When {@link #take} has something; {@code Long.MAX_VALUE} if never. */
     long nextNanos() {
-        return Math.min(Math.min(earliestNanos, syncNanos), isAnyWaitingForTick ? tickNanos : NEVER);
+        return Math.min(
+                Math.min(earliestNanos, syncNanos), Math.min(allNanos, isAnyWaitingForTick ? tickNanos : NEVER));
     }
 
-    Due<W, C> take(long nowNanos, boolean takesAll) {
+    Due<W, C> take(long nowNanos, boolean isAllWanted) {
+        boolean takesAll = isAllWanted || nowNanos >= allNanos;
         boolean isTick = isAnyWaitingForTick && nowNanos >= tickNanos;
         Map<W, List<C>> due = new LinkedHashMap<>();
         earliestNanos = NEVER;
@@ -103,6 +114,7 @@ final class ExportSchedule<W, C> {
             }
         });
         due.keySet().forEach(backlogs::remove);
+        allNanos = backlogs.isEmpty() ? NEVER : allNanos;
         boolean syncs = takesAll || isTick || nowNanos >= syncNanos;
         if (syncs) {
             syncNanos = NEVER;

@@ -24,6 +24,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +49,7 @@ public final class LogWriter implements AutoCloseable {
     private static final Executor LATE = Threads.onDemand("millrace-late-commits", 2);
 
     private final CommitLog log;
+    private final boolean servesTables;
     private final String id = EpochHeader.LOG_WRITER_PREFIX
             + ServedFormat.shortId(UUID.randomUUID().toString());
     private final List<ReservedTopic> topics = new CopyOnWriteArrayList<>();
@@ -68,12 +70,22 @@ public final class LogWriter implements AutoCloseable {
     /** @param rows read once; {@code fitsInMemory} says whether they may be kept until the tables have them */
     public record Part(LoggedTable table, Iterable<Batch> rows, boolean fitsInMemory) {}
 
-    /** A record for {@link io.millrace.kafka.InternalTopics#EPOCHS}, which is written after the commit's rows. */
+    /** A record for a compacted topic with one partition, which is written after the commit's rows. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    public record Marker(byte[] key, byte[] value) {}
+    public record Marker(String topic, byte[] key, byte @Nullable [] value) {
+        public static Marker of(ProducerRecord<byte[], byte[]> event) {
+            return new Marker(event.topic(), event.key(), event.value());
+        }
+    }
 
-    LogWriter(CommitLog log) {
+    /** @param servesTables false if its topics are not those of served tables */
+    LogWriter(CommitLog log, boolean servesTables) {
         this.log = log;
+        this.servesTables = servesTables;
+    }
+
+    private @Nullable CommitSubscriber subscriber() {
+        return servesTables ? log.subscriber() : null;
     }
 
     /** Identifies this writer in markers and headers. */
@@ -276,7 +288,7 @@ public final class LogWriter implements AutoCloseable {
     }
 
     private CompletableFuture<Void> apply(Commit commit, CommitSubscriber.Epoch epoch) {
-        CommitSubscriber tables = log.subscriber();
+        CommitSubscriber tables = subscriber();
         if (tables == null || tables.apply(epoch)) {
             commit.markApplied();
             return CompletableFuture.completedFuture(null);
@@ -293,10 +305,15 @@ public final class LogWriter implements AutoCloseable {
 
     /** For {@link ExportSchedule#add}. */
     long exportIntervalNanos() {
+        boolean hasConsumer = false;
         for (ReservedTopic topic : topics) {
             if (topic.isWatched()) {
                 return 0;
             }
+            hasConsumer |= topic.hasConsumer();
+        }
+        if (!hasConsumer && intervalNanos == Long.MAX_VALUE) {
+            return ExportSchedule.ON_DEMAND;
         }
         boolean waitsForTick = intervalNanos == Long.MAX_VALUE
                 || (hasDefaultInterval && intervalNanos >= ExportSchedule.MAX_TICK_NANOS);
@@ -358,7 +375,7 @@ public final class LogWriter implements AutoCloseable {
                 reportDisplaced(topic.name());
             }
             log.unreserve(topic, this);
-            CommitSubscriber tables = log.subscriber();
+            CommitSubscriber tables = subscriber();
             if (tables != null) {
                 tables.released(topic.name());
             }
@@ -372,7 +389,7 @@ public final class LogWriter implements AutoCloseable {
                         + " Its table is reloaded, and the pipelines that read it stop.",
                 topic);
         log.readers().invalidate(topic);
-        CommitSubscriber tables = log.subscriber();
+        CommitSubscriber tables = subscriber();
         if (tables != null) {
             tables.reload(topic);
         }

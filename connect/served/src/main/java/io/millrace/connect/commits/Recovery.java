@@ -1,7 +1,6 @@
 package io.millrace.connect.commits;
 
 import io.millrace.base.FileAppend;
-import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.LocalLog;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -64,7 +63,9 @@ final class Recovery {
                 new FileAppend(CommitInputs.resolve(log, records.file()), records.offset(), records.bytes()).redo();
             }
         }
-        find(InternalTopics.EPOCHS, log.topicId(InternalTopics.EPOCHS));
+        for (String topic : Export.MARKER_TOPICS) {
+            find(topic, log.topicId(topic));
+        }
         Export export = new Export(log);
         export.write(commits, topic -> true);
         export.writeMarkers();

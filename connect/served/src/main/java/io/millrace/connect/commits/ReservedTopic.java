@@ -23,6 +23,9 @@ final class ReservedTopic {
     /** Longer than any fetch waits. */
     private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** A consumer that has not fetched for this long has gone. */
+    private static final long CONSUMER_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private static final long MAX_KEPT_BYTES = Runtime.getRuntime().maxMemory() / 64;
 
     /** The size of the records and columns that all topics of the process keep for their readers. */
@@ -40,6 +43,7 @@ final class ReservedTopic {
     private volatile long[] reservedEnds;
     private volatile long[] committedEnds;
     private volatile long watchedUntilNanos = System.nanoTime();
+    private volatile long consumedUntilNanos = System.nanoTime();
 
     private record Pending(Commit commit, Chunk chunk) {}
 
@@ -174,6 +178,17 @@ final class ReservedTopic {
         watchedUntilNanos = System.nanoTime() + WATCH_NANOS;
     }
 
+    /** Any consumer fetches from the topic; returns whether none did before. */
+    boolean noteConsumer() {
+        boolean isFirst = !hasConsumer();
+        consumedUntilNanos = System.nanoTime() + CONSUMER_NANOS;
+        return isFirst;
+    }
+
+    boolean hasConsumer() {
+        return System.nanoTime() - consumedUntilNanos < 0;
+    }
+
     boolean isWatched() {
         return System.nanoTime() - watchedUntilNanos < 0;
     }
@@ -240,7 +255,7 @@ final class ReservedTopic {
                 batches = chunk.encodeWhole(holder.commit(), content);
                 keep(holder, batches, content);
             }
-            if (!chunk.table().layout().hasRecords()) {
+            if (chunk.table().layout().hasColumns()) {
                 rows.add(chunk.writtenRows(content, partition));
             }
             return batches;

@@ -33,8 +33,14 @@ public final class TableLayout {
     /** In place of the number of key columns, for {@link #RECORDS}. */
     private static final int OF_RECORDS = -1;
 
+    /** The same for {@link #BATCHES}. */
+    private static final int OF_BATCHES = -2;
+
     /** For rows that are encoded already, in any table with a key; see {@link EncodedRows}. */
-    public static final TableLayout RECORDS = new TableLayout();
+    public static final TableLayout RECORDS = new TableLayout(EncodedRows.TYPE);
+
+    /** For whole record batches, in any topic with keys; see {@link BatchRows}. It has no use for its encoders. */
+    static final TableLayout BATCHES = new TableLayout(BatchRows.TYPE);
 
     private final RowType type;
     private final String typeText;
@@ -42,8 +48,8 @@ public final class TableLayout {
     private final @Nullable Supplier<Encoder> keys;
     private final Supplier<Encoder> values;
 
-    private TableLayout() {
-        this.type = EncodedRows.TYPE;
+    private TableLayout(RowType type) {
+        this.type = type;
         this.typeText = type.asSerializableString();
         this.keyColumns = new int[] {EncodedRows.KEY};
         this.keys = () -> EncodedRows.bytesOf(EncodedRows.KEY);
@@ -103,6 +109,15 @@ public final class TableLayout {
         return equals(RECORDS);
     }
 
+    boolean hasBatches() {
+        return equals(BATCHES);
+    }
+
+    /** Whether its rows are those of a table. */
+    boolean hasColumns() {
+        return !hasRecords() && !hasBatches();
+    }
+
     /** Not to be written to. */
     int[] keyColumns() {
         return keyColumns;
@@ -153,13 +168,13 @@ public final class TableLayout {
         return new Batch(columns, kinds, size);
     }
 
-    /** Writes the type in SQL (int length, UTF-8), the number of key columns (int) and the position of each (int). For records, that number is -1. */
+    /** Writes the type in SQL (int length, UTF-8), the number of key columns (int) and the position of each (int). That number is -1 for records, and -2 for batches. */
     void write(DataOutput out) throws IOException {
         byte[] text = typeText.getBytes(StandardCharsets.UTF_8);
         out.writeInt(text.length);
         out.write(text);
-        if (hasRecords()) {
-            out.writeInt(OF_RECORDS);
+        if (!hasColumns()) {
+            out.writeInt(hasRecords() ? OF_RECORDS : OF_BATCHES);
             return;
         }
         out.writeInt(keyColumns.length);
@@ -172,8 +187,8 @@ public final class TableLayout {
         byte[] text = new byte[in.readInt()];
         in.readFully(text);
         int count = in.readInt();
-        if (count == OF_RECORDS) {
-            return RECORDS;
+        if (count < 0) {
+            return count == OF_RECORDS ? RECORDS : BATCHES;
         }
         int[] keyColumns = new int[count];
         for (int i = 0; i < keyColumns.length; i++) {

@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -90,17 +89,14 @@ final class LogBackend implements TableBackend {
     /** The marker of an epoch, and those that were staged with it. */
     List<LogWriter.Marker> markers(long epoch, List<StagedOutput> staged) {
         List<LogWriter.Marker> markers = new ArrayList<>(1);
-        markers.add(marker(reserved().markers().event(reserved().lineage().id(), epoch, writer.id())));
+        markers.add(LogWriter.Marker.of(
+                reserved().markers().event(reserved().lineage().id(), epoch, writer.id())));
         for (StagedOutput output : staged) {
             if (output instanceof StagedEvents events) {
-                events.markers().forEach(event -> markers.add(marker(event)));
+                events.markers().forEach(event -> markers.add(LogWriter.Marker.of(event)));
             }
         }
         return markers;
-    }
-
-    private static LogWriter.Marker marker(ProducerRecord<byte[], byte[]> event) {
-        return new LogWriter.Marker(event.key(), event.value());
     }
 
     /** Adds what the writers have staged to a commit. */

@@ -129,7 +129,9 @@ class CommitLogCrashTest {
             tables.add(table);
             appended.add(end);
             LogWriter.Marker marker = new LogWriter.Marker(
-                    name.getBytes(UTF_8), Integer.toString(epoch).getBytes(UTF_8));
+                    InternalTopics.EPOCHS,
+                    name.getBytes(UTF_8),
+                    Integer.toString(epoch).getBytes(UTF_8));
             Objects.requireNonNull(writer.commit(epoch, parts, List.of(marker), EpochInputs.Unsynced.NONE))
                     .get();
             acknowledged = epoch;

@@ -61,4 +61,20 @@ class ExportScheduleTest {
         assertThat(schedule.take(millis(5_000), false).commits()).isEqualTo(Map.of("lazy", List.of(1)));
         assertThat(schedule.nextNanos()).as("for its marker").isEqualTo(millis(6_000));
     }
+
+    @Test
+    void commitsThatNobodyReadsWaitTogetherUnlessOneIsAskedFor() {
+        schedule.add("a", 1, ExportSchedule.ON_DEMAND, 0);
+        schedule.add("b", 2, ExportSchedule.ON_DEMAND, millis(3_000));
+        schedule.add("c", 3, ExportSchedule.ON_DEMAND, millis(4_000));
+        assertThat(schedule.take(millis(5_000), false).commits()).isEmpty();
+
+        schedule.expedite("b");
+        assertThat(schedule.take(millis(6_000), false).commits()).isEqualTo(Map.of("b", List.of(2)));
+        assertThat(schedule.take(millis(9_000), false).commits()).isEmpty();
+        assertThat(schedule.nextNanos()).isEqualTo(ExportSchedule.MAX_UNREAD_NANOS);
+        assertThat(schedule.take(ExportSchedule.MAX_UNREAD_NANOS, false).commits())
+                .isEqualTo(Map.of("a", List.of(1), "c", List.of(3)));
+        assertThat(schedule.isEmpty()).isTrue();
+    }
 }

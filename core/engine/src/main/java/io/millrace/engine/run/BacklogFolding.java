@@ -1,5 +1,6 @@
 package io.millrace.engine.run;
 
+import io.millrace.base.Pacer;
 import io.millrace.data.Limits;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;

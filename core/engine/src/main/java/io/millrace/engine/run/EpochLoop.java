@@ -1,6 +1,7 @@
 package io.millrace.engine.run;
 
 import io.millrace.base.Job;
+import io.millrace.base.Pacer;
 import io.millrace.base.Scheduler;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.Limits;

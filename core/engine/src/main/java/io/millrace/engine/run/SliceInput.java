@@ -1,5 +1,6 @@
 package io.millrace.engine.run;
 
+import io.millrace.base.Pacer;
 import io.millrace.data.Batch;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.Limits;

@@ -1,6 +1,7 @@
 package io.millrace.engine.run;
 
 import io.millrace.base.CpuShares;
+import io.millrace.base.Pacer;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
 import java.util.HashSet;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One pipeline's part in the {@link Pacer}. Polled readers wait for its turn before they read, which also makes their batches larger. The
- * rows of other readers wait in the queues. Tables of upstream pipelines never wait, because those pipelines have done so.
+ * rows of other readers wait in the queues. Tables of upstream pipelines and of databases never wait, because their writers have done so.
  */
 final class SourcePacing {
     /** After a full epoch, a pipeline counts as behind for so long. */
@@ -37,6 +38,7 @@ final class SourcePacing {
     private long fullEpochNanos = turnNanos - BACKLOG_NANOS;
 
     private volatile boolean isBehind;
+    private boolean readsStream;
 
     /** For sources that never wait. */
     SourcePacing(Pacer pacer, int fullEpochRows) {
@@ -56,6 +58,10 @@ final class SourcePacing {
     }
 
     void start(List<Reading> readings) {
+        for (Reading reading : readings) {
+            readsStream |= reading.source().source().transactionLog() != null
+                    && paced.remove(reading.source().index());
+        }
         Set<Integer> others = new HashSet<>(paced);
         for (Reading reading : readings) {
             if (reading.output() instanceof PolledReading own) {
@@ -81,7 +87,7 @@ final class SourcePacing {
         fullEpochNanos = rows >= fullEpochRows ? now : fullEpochNanos;
         isBehind = (!hasCaughtUp && (rows > 0 || isBehind)) || now - fullEpochNanos < BACKLOG_NANOS;
         // A view of other views must not slow down the backlog that it is waiting for.
-        if (!isBehind && rows > 0 && !paced.isEmpty()) {
+        if (!isBehind && rows > 0 && (readsStream || !paced.isEmpty())) {
             CpuShares.ofProcess().noteUrgent();
         }
     }

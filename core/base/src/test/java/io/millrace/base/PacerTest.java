@@ -1,10 +1,12 @@
-package io.millrace.engine.run;
+package io.millrace.base;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PacerTest {
     private static final long MICRO = 1_000;
@@ -120,5 +122,23 @@ class PacerTest {
         }
 
         assertThat(gate.waitNanos()).isLessThanOrEqualTo(40 * MILLI);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 6", "12, 72", "50, 200", "200, 780"})
+    void aStreamWaitsInProportionToWhatItsViewsHaveCost(int views, long waitMillis) {
+        Pacer.StreamGate stream = pacer.streamGate();
+        stream.takeTurn();
+        for (int view = 0; view < views; view++) {
+            pacer.account().charge(300 * MICRO, 0);
+        }
+
+        assertThat(stream.waitNanos()).isEqualTo(waitMillis * MILLI);
+        nowNanos += waitMillis * MILLI;
+        assertThat(stream.waitNanos()).isZero();
+        stream.takeTurn();
+        assertThat(stream.waitNanos())
+                .as("after transactions that woke no view")
+                .isZero();
     }
 }

@@ -1,4 +1,4 @@
-package io.millrace.engine.run;
+package io.millrace.base;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -11,8 +11,8 @@ import java.util.function.LongSupplier;
  * within a budget of CPU time, and otherwise after a wait that grows with what the last round has cost. Pacing only decides when input is
  * taken, which the epoch's record fixes, so results do not depend on it. Thread-safe.
  */
-final class Pacer {
-    static final Pacer OF_PROCESS = new Pacer(System::nanoTime);
+public final class Pacer {
+    public static final Pacer OF_PROCESS = new Pacer(System::nanoTime);
 
     /** The budget is one part in so many of a core. */
     private static final int BUDGET_DIVISOR = 20;
@@ -21,7 +21,10 @@ final class Pacer {
     private static final long MAX_CREDIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** A round lasts no longer than this for the sake of the budget, but only to stay within {@link #LIMIT_DIVISOR}. */
-    static final long USUAL_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
+    public static final long USUAL_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
+
+    /** The same for a database's stream, whose transactions each wake many pipelines. */
+    static final long USUAL_STREAM_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** Rounds of up to {@link #LARGE_COST_NANOS} take about one part in so many of a core. */
     private static final int LIMIT_DIVISOR = 6;
@@ -46,6 +49,8 @@ final class Pacer {
     private long roundStartNanos;
     private long roundCostNanos;
     private long roundFixedNanos;
+    private long totalCostNanos;
+    private long totalFixedNanos;
     private long creditNanos = MAX_CREDIT_NANOS;
     private long creditedAtNanos;
 
@@ -55,12 +60,16 @@ final class Pacer {
         this.creditedAtNanos = roundStartNanos;
     }
 
-    Account account() {
+    public Account account() {
         return new Account();
     }
 
-    Gate gate() {
+    public Gate gate() {
         return new Gate();
+    }
+
+    public StreamGate streamGate() {
+        return new StreamGate();
     }
 
     private long accrue() {
@@ -82,14 +91,22 @@ final class Pacer {
                 untilRepaid, roundStartNanos + Math.max(USUAL_ROUND_NANOS, withinLimitNanos(roundFixedNanos)) - now);
     }
 
+    private void beginRound(long now) {
+        round++;
+        roundStartNanos = now;
+        roundCostNanos = 0;
+        roundFixedNanos = 0;
+        creditNanos = Math.max(0, creditNanos);
+    }
+
     /** What the epochs of one pipeline cost. */
-    final class Account {
+    public final class Account {
         private long chargedRound = -1;
         private long usedNanos;
         private long usedRows;
 
         /** Reports the CPU time and the input rows since the last call. */
-        void charge(long cpuNanos, long rows) {
+        public void charge(long cpuNanos, long rows) {
             synchronized (Pacer.this) {
                 long unused = accrue();
                 if (chargedRound != round) {
@@ -104,7 +121,10 @@ final class Pacer {
                 long change = netNanos(ROW_ALLOWANCE_NANOS) - costBefore;
                 roundCostNanos += change;
                 creditNanos -= change;
-                roundFixedNanos += netNanos(MAX_ROW_NANOS) - fixedBefore;
+                totalCostNanos += change;
+                long fixedChange = netNanos(MAX_ROW_NANOS) - fixedBefore;
+                roundFixedNanos += fixedChange;
+                totalFixedNanos += fixedChange;
             }
         }
 
@@ -114,13 +134,13 @@ final class Pacer {
     }
 
     /** Where the input of one pipeline waits for its turn. */
-    final class Gate {
+    public final class Gate {
         private long turnRound = -1;
         private long turnNanos;
         private boolean isWaiting;
 
         /** Called when there is input. Returns 0 if it may be taken now; otherwise, the time after which to ask again. */
-        long waitNanos() {
+        public long waitNanos() {
             synchronized (Pacer.this) {
                 long now = accrue();
                 if (turnRound == round) {
@@ -130,16 +150,39 @@ final class Pacer {
                         isWaiting = true;
                         return waitNanos;
                     }
-                    round++;
-                    roundStartNanos = now;
-                    roundCostNanos = 0;
-                    roundFixedNanos = 0;
-                    creditNanos = Math.max(0, creditNanos);
+                    beginRound(now);
                 }
                 turnRound = round;
                 turnNanos = now;
                 isWaiting = false;
                 return 0;
+            }
+        }
+    }
+
+    /** Where a database's transactions wait, so that one commit takes several to all their views. Those views need no {@link Gate}. */
+    public final class StreamGate {
+        private long turnNanos = nanoClock.getAsLong();
+        private long costAtTurnNanos;
+        private long fixedAtTurnNanos;
+
+        /** How much longer the next transactions wait, judging by what the process has spent since the last ones. */
+        public long waitNanos() {
+            synchronized (Pacer.this) {
+                long roundNanos = Math.min(
+                        (totalCostNanos - costAtTurnNanos) * BUDGET_DIVISOR,
+                        Math.max(USUAL_STREAM_ROUND_NANOS, withinLimitNanos(totalFixedNanos - fixedAtTurnNanos)));
+                return Math.max(0, turnNanos + roundNanos - nanoClock.getAsLong());
+            }
+        }
+
+        /** Transactions are passed on, whether or not they have waited. */
+        public void takeTurn() {
+            synchronized (Pacer.this) {
+                turnNanos = accrue();
+                costAtTurnNanos = totalCostNanos;
+                fixedAtTurnNanos = totalFixedNanos;
+                beginRound(turnNanos);
             }
         }
     }
