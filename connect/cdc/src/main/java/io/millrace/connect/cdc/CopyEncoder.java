@@ -1,9 +1,6 @@
 package io.millrace.connect.cdc;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.TextNode;
-import io.millrace.base.Json;
 import io.millrace.connect.feed.FeedEvent;
 import io.millrace.connect.feed.FeedStream;
 import io.millrace.connect.format.ByteSink;
@@ -28,7 +25,7 @@ final class CopyEncoder {
     private final List<Column> columns;
     private final String source;
     private final long timeMillis;
-    private final JsonNode[] values;
+
     private final int[] key;
 
     private final ByteSink buffer = new ByteSink();
@@ -36,6 +33,10 @@ final class CopyEncoder {
     /** For each column {@code "name":}. */
     private final byte[][] labels;
 
+    /** By column, the position of its length in the last tuple. */
+    private final int[] positions;
+
+    private ByteBuffer tuple = ByteBuffer.allocate(0);
     private Map<String, String> headers;
     private int[] written = {};
     private List<FeedEvent> events = new ArrayList<>();
@@ -56,7 +57,7 @@ final class CopyEncoder {
         this.headers = Map.copyOf(headers);
         this.timeMillis = timeMillis;
         List<String> all = columns.stream().map(Column::name).toList();
-        this.values = new JsonNode[all.size()];
+        this.positions = new int[all.size()];
         this.key = request.key().stream().mapToInt(all::indexOf).toArray();
 
         this.labels = new byte[all.size()][];
@@ -86,17 +87,13 @@ final class CopyEncoder {
                 .toArray();
     }
 
-    /** @param tuple for each column, a length and as many bytes, or -1 for NULL */
-    void add(ByteBuffer tuple) throws IOException {
-        for (int i = 0; i < values.length; i++) {
-            int length = tuple.getInt();
-            int end = tuple.position() + Math.max(0, length);
-            values[i] = length < 0
-                    ? NullNode.getInstance()
-                    : columns.get(i).decoder().decode(tuple.limit(end));
-            tuple.clear().position(end);
+    /** @param next for each column, a length and as many bytes, or -1 for NULL */
+    void add(ByteBuffer next) throws IOException {
+        tuple = next;
+        for (int i = 0, position = next.position(); i < positions.length; i++) {
+            positions[i] = position;
+            position += Integer.BYTES + Math.max(0, next.getInt(position));
         }
-
         byte[] row = object(written);
         if (row.length > ChangeRecords.MAX_ROW_BYTES && key.length > 0) {
             writeOnly(request.selection().columns());
@@ -115,23 +112,22 @@ final class CopyEncoder {
                 buffer.put((byte) ',');
             }
             buffer.put(labels[i]);
-            write(values[i]);
+            ByteBuffer value = value(i);
+            if (value == null) {
+                buffer.putAscii("null");
+            } else {
+                columns.get(i).decoder().write(value, buffer);
+            }
         }
         buffer.put((byte) '}');
         return buffer.toByteArray();
     }
 
-    /** The bytes are Jackson's, like those of the same value from the log. */
-    private void write(JsonNode value) throws IOException {
-        if (value instanceof TextNode text) {
-            JsonText.write(text.textValue(), buffer);
-        } else if (value.isInt() || value.isLong() || value.isShort()) {
-            buffer.putDecimal(value.longValue());
-        } else if (value.isNull() || value.isBoolean()) {
-            buffer.putAscii(value.asText());
-        } else {
-            buffer.put(Json.mapper().writeValueAsBytes(value));
-        }
+    /** Of the last tuple; null for NULL. */
+    private @Nullable ByteBuffer value(int column) {
+        int length = tuple.clear().getInt(positions[column]);
+        int start = positions[column] + Integer.BYTES;
+        return length < 0 ? null : tuple.limit(start + length).position(start);
     }
 
     int rows() {
@@ -143,7 +139,7 @@ final class CopyEncoder {
     }
 
     /** Removes the events that were added since the last call. */
-    PostgresCopy.Rows take(boolean isLast) {
+    PostgresCopy.Rows take(boolean isLast) throws IOException {
         Set<String> lacking = new HashSet<>(request.columns());
         IntStream.of(written).forEach(i -> lacking.remove(columns.get(i).name()));
         PostgresCopy.Rows rows =
@@ -153,10 +149,15 @@ final class CopyEncoder {
         return rows;
     }
 
-    private @Nullable List<String> lastKey() {
+    private @Nullable List<String> lastKey() throws IOException {
         List<String> literals = new ArrayList<>();
         for (int i : key) {
-            String literal = SqlDialect.POSTGRES.of(columns.get(i).type(), values[i]);
+            ByteBuffer value = value(i);
+            String literal = SqlDialect.POSTGRES.of(
+                    columns.get(i).type(),
+                    value == null
+                            ? NullNode.getInstance()
+                            : columns.get(i).decoder().decode(value));
             if (literal == null) {
                 return null;
             }
