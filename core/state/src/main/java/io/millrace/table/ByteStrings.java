@@ -17,6 +17,7 @@ final class ByteStrings {
 
     private final Pages bytes;
     private long end;
+    private int maxLength;
 
     ByteStrings(PageFile file) {
         this.places = new Pages(file);
@@ -24,14 +25,39 @@ final class ByteStrings {
     }
 
     void put(int row, byte[] from, int start, int length) {
+        long first = end;
+        places.putLong(row, reserve(length));
+        bytes.putBytes(first, from, start, length);
+    }
+
+    /** Values that are adjacent in the column are copied together. */
+    void putAll(int firstRow, BytesColumn values) {
+        long[] added = new long[values.size()];
+        for (int next = 0; next < added.length; ) {
+            long first = end;
+            int start = values.start(next);
+            do {
+                added[next] = reserve(values.length(next));
+                next++;
+            } while (next < added.length && values.start(next) == values.end(next - 1));
+            bytes.putBytes(first, values.bytes(), start, (int) (end - first));
+        }
+        places.putLongs(firstRow, added, added.length);
+    }
+
+    /** Returns the place of the next value. */
+    private long reserve(int length) {
         if (length > LENGTH_MASK || end >>> (Long.SIZE - LENGTH_BITS) != 0) {
             throw new MillraceException(
                     ErrorCode.EXHAUSTED, "a value has more than 64 MB, or its column more than 256 GB");
-        } else if (length > 0) {
-            bytes.putBytes(end, from, start, length);
-            places.putLong(row, (end << LENGTH_BITS) | length);
-            end += length;
         }
+        maxLength = Math.max(maxLength, length);
+        end += length;
+        return length == 0 ? 0 : ((end - length) << LENGTH_BITS) | length;
+    }
+
+    int maxLength() {
+        return maxLength;
     }
 
     int length(int row) {

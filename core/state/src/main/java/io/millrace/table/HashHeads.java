@@ -66,6 +66,28 @@ final class HashHeads {
         return (int) buckets.getLong(find(hash)) - 1;
     }
 
+    /** {@link #get} for each. */
+    int[] getAll(int[] hashes) {
+        long[] found = prefetch(hashes);
+        int[] entries = new int[hashes.length];
+        for (int i = 0; i < entries.length; i++) {
+            entries[i] = found[i] == 0 || (int) (found[i] >>> Integer.SIZE) == hashes[i]
+                    ? (int) found[i] - 1
+                    : get(hashes[i]);
+        }
+        return entries;
+    }
+
+    /** Reads the first buckets of some hashes together, so that the processor does not wait for each in turn. */
+    long[] prefetch(int[] hashes) {
+        long[] homes = new long[hashes.length];
+        for (int i = 0; i < homes.length; i++) {
+            homes[i] = home(hashes[i]);
+        }
+        buckets.getLongs(homes);
+        return homes;
+    }
+
     /** Returns the entry that was first before. */
     int put(int hash, int entry) {
         long bucket = find(hash);
@@ -79,15 +101,19 @@ final class HashHeads {
 
     /** The bucket of a hash, or else the empty one that it would take. */
     private long find(int hash) {
-        long mixed = (hash >>> LINE_BITS) * MULTIPLIER;
-        int lane = (hash + (int) (mixed >>> 24)) & ((1 << LINE_BITS) - 1);
-        long bucket = ((mixed >>> (Long.SIZE - bits + LINE_BITS)) << LINE_BITS) | lane;
+        long bucket = home(hash);
         for (long found = buckets.getLong(bucket);
                 found != 0 && (int) (found >>> Integer.SIZE) != hash;
                 found = buckets.getLong(bucket)) {
             bucket = (bucket + STEP) & ((1L << bits) - 1);
         }
         return bucket;
+    }
+
+    private long home(int hash) {
+        long mixed = (hash >>> LINE_BITS) * MULTIPLIER;
+        int lane = (hash + (int) (mixed >>> 24)) & ((1 << LINE_BITS) - 1);
+        return ((mixed >>> (Long.SIZE - bits + LINE_BITS)) << LINE_BITS) | lane;
     }
 
     private void grow() {

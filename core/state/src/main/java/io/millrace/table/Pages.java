@@ -23,17 +23,17 @@ final class Pages {
     }
 
     byte getByte(long index) {
-        return page(index).get((int) index & OFFSET_MASK);
+        return isAllocated(index) ? page(index).get((int) index & OFFSET_MASK) : 0;
     }
 
     int getInt(long index) {
         long position = index << 2;
-        return page(position).getInt((int) position & OFFSET_MASK);
+        return isAllocated(position) ? page(position).getInt((int) position & OFFSET_MASK) : 0;
     }
 
     long getLong(long index) {
         long position = index << 3;
-        return page(position).getLong((int) position & OFFSET_MASK);
+        return isAllocated(position) ? page(position).getLong((int) position & OFFSET_MASK) : 0;
     }
 
     void putByte(long index, byte value) {
@@ -51,6 +51,38 @@ final class Pages {
         long position = index << 3;
         if (value != 0 || isAllocated(position)) {
             writable(position).putLong((int) position & OFFSET_MASK, value);
+        }
+    }
+
+    void putInts(long index, int[] values, int length) {
+        for (int done = 0, count; done < length; done += count) {
+            long position = (index + done) << 2;
+            int offset = (int) position & OFFSET_MASK;
+            count = Math.min(length - done, (PageFile.PAGE_BYTES - offset) >> 2);
+            if (isAllocated(position)
+                    || Arrays.stream(values, done, done + count).anyMatch(value -> value != 0)) {
+                writable(position).asIntBuffer().put(offset >> 2, values, done, count);
+            }
+        }
+    }
+
+    void putLongs(long index, long[] values, int length) {
+        for (int done = 0, count; done < length; done += count) {
+            long position = (index + done) << 3;
+            int offset = (int) position & OFFSET_MASK;
+            count = Math.min(length - done, (PageFile.PAGE_BYTES - offset) >> 3);
+            if (isAllocated(position)
+                    || Arrays.stream(values, done, done + count).anyMatch(value -> value != 0)) {
+                writable(position).asLongBuffer().put(offset >> 3, values, done, count);
+            }
+        }
+    }
+
+    /** Replaces each index with its element. The processor waits for several of them at once. */
+    void getLongs(long[] indexes) {
+        for (int i = 0; i < indexes.length; i++) {
+            long position = indexes[i] << 3;
+            indexes[i] = page(position).getLong((int) position & OFFSET_MASK);
         }
     }
 
@@ -81,7 +113,8 @@ final class Pages {
             }
         } else {
             for (int i = 0; i < values.length; i++) {
-                values[i] = getInt(rows.get(i));
+                long position = (long) rows.get(i) << 2;
+                values[i] = page(position).getInt((int) position & OFFSET_MASK);
             }
         }
         return values;
@@ -98,8 +131,9 @@ final class Pages {
             }
         } else {
             for (int i = 0; i < values.length; i++) {
-                values[i] = getLong(rows.get(i));
+                values[i] = rows.get(i);
             }
+            getLongs(values);
         }
         return values;
     }
@@ -134,7 +168,9 @@ final class Pages {
 
     @SuppressWarnings("ReferenceEquality") // the very page
     private boolean isAllocated(long position) {
-        return page(position) != ZEROS;
+        int page = (int) (position >>> PageFile.PAGE_BITS);
+        ByteBuffer[] known = pages;
+        return page < known.length && known[page] != ZEROS;
     }
 
     private ByteBuffer writable(long position) {

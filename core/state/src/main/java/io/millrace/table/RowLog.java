@@ -37,9 +37,14 @@ final class RowLog {
     private final int[] key;
     private final StoredColumn[] columns;
     private final Defects defects;
+    /** Less the number of the row, so a topic without gaps takes no room. */
     private final Pages offsets;
+
     private final Pages fingerprints;
+
+    /** Less the {@link #usualState}. */
     private final Pages states;
+
     private final ByteStrings failures;
     private final Pages toPrevious;
     private final Pages toNext;
@@ -57,6 +62,9 @@ final class RowLog {
     private final HashHeads slots;
     private int size;
     private int liveRows;
+
+    /** That of the first row. */
+    private int usualState;
 
     RowLog(RowType type, int[] key, Defects defects, PageFile file) {
         this.file = file;
@@ -113,7 +121,9 @@ final class RowLog {
                 Stream.of(from.columns).map(column -> column.gather(rows)).toArray(Column[]::new),
                 from.offsets(rows),
                 from.fingerprints(rows),
-                from.states.gatherInts(rows));
+                IntStream.of(from.states.gatherInts(rows))
+                        .map(state -> state + from.usualState)
+                        .toArray());
     }
 
     private void append(Column[] values, long[] rowOffsets, long[] rowFingerprints, int[] rowStates) {
@@ -131,10 +141,12 @@ final class RowLog {
         Column[] keys = new Column[key.length];
         Arrays.setAll(keys, i -> values[key[i]]);
         int[] hashes = HashHeads.hashes(keys, count);
+        var unused = slots.prefetch(hashes);
+        fingerprints.putLongs(size, rowFingerprints, count);
+        usualState = size == 0 && count > 0 ? rowStates[0] : usualState;
         for (int i = 0; i < count; i++) {
-            offsets.putLong(size, rowOffsets[i]);
-            fingerprints.putLong(size, rowFingerprints[i]);
-            states.putInt(size, rowStates[i]);
+            offsets.putLong(size, rowOffsets[i] - size);
+            states.putInt(size, rowStates[i] - usualState);
             if (defects.of(rowStates[i]).hasKey()) {
                 link(size, hashes[i]);
             }
@@ -208,13 +220,13 @@ final class RowLog {
         // Most readers are near the end.
         int high = size;
         int low = size;
-        for (long step = 1; low > 0 && offsets.getLong(low - 1) >= offset; step *= 4) {
+        for (long step = 1; low > 0 && offset(low - 1) >= offset; step *= 4) {
             high = low - 1;
             low = (int) Math.max(0, high - step);
         }
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (offsets.getLong(middle) < offset) {
+            if (offset(middle) < offset) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -224,11 +236,15 @@ final class RowLog {
     }
 
     long offset(int row) {
-        return offsets.getLong(row);
+        return row + offsets.getLong(row);
     }
 
     long[] offsets(RowNumbers rows) {
-        return offsets.gatherLongs(rows);
+        long[] found = offsets.gatherLongs(rows);
+        for (int i = 0; i < found.length; i++) {
+            found[i] += rows.get(i);
+        }
+        return found;
     }
 
     long fingerprint(int row) {
@@ -240,7 +256,7 @@ final class RowLog {
     }
 
     int state(int row) {
-        return states.getInt(row);
+        return usualState + states.getInt(row);
     }
 
     boolean hasFailure(int row) {
@@ -275,9 +291,9 @@ final class RowLog {
         return (unchanged.getLong(row) & columnMask) == columnMask;
     }
 
-    /** The first slot of the keys with a hash. */
-    int firstSlot(int hash) {
-        return slots.get(hash);
+    /** For each hash, the first slot of the keys that have it. */
+    int[] firstSlots(int[] hashes) {
+        return slots.getAll(hashes);
     }
 
     int nextSlot(int slot) {

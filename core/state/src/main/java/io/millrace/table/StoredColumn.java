@@ -46,7 +46,7 @@ final class StoredColumn {
         } else if (values instanceof IntColumn numbers) {
             putInts(firstRow, numbers);
         } else if (values instanceof BytesColumn texts) {
-            putStrings(firstRow, texts);
+            strings.putAll(firstRow, texts);
         } else {
             putOthers(firstRow, values);
         }
@@ -59,20 +59,22 @@ final class StoredColumn {
     }
 
     private void putLongs(int firstRow, LongColumn numbers) {
+        if (numbers.nulls() == null) {
+            longs.putLongs(firstRow, numbers.values(), numbers.size());
+            return;
+        }
         for (int i = 0; i < numbers.size(); i++) {
             longs.putLong(firstRow + i, numbers.isNull(i) ? 0 : numbers.get(i));
         }
     }
 
     private void putInts(int firstRow, IntColumn numbers) {
+        if (numbers.nulls() == null) {
+            ints.putInts(firstRow, numbers.values(), numbers.size());
+            return;
+        }
         for (int i = 0; i < numbers.size(); i++) {
             ints.putInt(firstRow + i, numbers.isNull(i) ? 0 : numbers.get(i));
-        }
-    }
-
-    private void putStrings(int firstRow, BytesColumn texts) {
-        for (int i = 0; i < texts.size(); i++) {
-            strings.put(firstRow + i, texts.bytes(), texts.start(i), texts.length(i));
         }
     }
 
@@ -171,5 +173,10 @@ final class StoredColumn {
     /** The bytes of a value of {@linkplain #hasVariableWidth variable width}. */
     int length(int row) {
         return strings.length(row);
+    }
+
+    /** No {@link #length} is greater. */
+    int maxLength() {
+        return strings.maxLength();
     }
 }

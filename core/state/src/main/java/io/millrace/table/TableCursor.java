@@ -38,8 +38,7 @@ public final class TableCursor {
 
     private long base;
     private long position;
-    private long rows;
-    private long checksum;
+    private RowSum sum = RowSum.EMPTY;
     private long positionBefore;
     private long rowsBefore;
 
@@ -117,19 +116,8 @@ public final class TableCursor {
     /** Whether the table has the rows that the cursor had at its position. Until that is known, no epoch may run. */
     public boolean verify() {
         isVerified = isVerified
-                || locked(log -> {
-                    int end = log.rowAt(position);
-                    int versionEnd = log.rowAt(requiredEnd());
-                    long count = 0;
-                    long sum = 0;
-                    for (int row = 0; row < end; row++) {
-                        if (log.next(row) >= versionEnd && log.state(row) != RowLog.DELETED) {
-                            count++;
-                            sum += log.fingerprint(row);
-                        }
-                    }
-                    return count == rows && sum == checksum;
-                });
+                || locked(log -> RowSum.EMPTY.after(log, 0, log.rowAt(position), log.rowAt(requiredEnd())))
+                        .equals(sum);
         return isVerified;
     }
 
@@ -182,32 +170,15 @@ public final class TableCursor {
 
     public void beginEpoch() {
         positionBefore = position;
-        rowsBefore = rows;
+        rowsBefore = sum.rows();
     }
 
     /** The epoch takes the events up to an offset. */
     public void advanceTo(long offset) {
-        position = locked(log -> {
-            int baseRow = log.rowAt(base);
-            for (int row = log.rowAt(position), end = log.rowAt(offset); row < end; row++) {
-                if (row >= baseRow) {
-                    count(log, log.previous(row), -1);
-                }
-                if (log.next(row) >= baseRow) {
-                    count(log, row, 1);
-                }
-            }
-            return offset;
-        });
+        sum = locked(log -> sum.after(log, log.rowAt(position), log.rowAt(offset), log.rowAt(base)));
+        position = offset;
         if (positionBefore - markedPosition > SharedTable.LINGERING_EVENTS) {
             mark(positionBefore); // it takes no snapshots
-        }
-    }
-
-    private void count(RowLog log, int row, int sign) {
-        if (row != RowLog.NONE && log.state(row) != RowLog.DELETED) {
-            rows += sign;
-            checksum += sign * log.fingerprint(row);
         }
     }
 
@@ -221,7 +192,7 @@ public final class TableCursor {
 
     /** The number of rows, including any that lack one of its columns. */
     public long rows(Moment moment) {
-        return moment == Moment.BEFORE ? rowsBefore : rows;
+        return moment == Moment.BEFORE ? rowsBefore : sum.rows();
     }
 
     /**
@@ -245,12 +216,14 @@ public final class TableCursor {
      *
      * @param index null for the primary key, whose columns the probes then have in its order
      * @param wanted the columns to read
+     * @param rejected rows that may be left out
      */
     public void find(
             @Nullable IndexKey index,
             Probes probes,
             Moment moment,
             BitSet wanted,
+            RejectedRows rejected,
             Runnable checkCanceled,
             Consumer<Matches> receiver) {
         if (rows(moment) == 0) {
@@ -258,7 +231,12 @@ public final class TableCursor {
         }
         Attachment own = attached();
         try (Generation generation = index == null ? own.table.pin() : own.table.pin(index, checkCanceled)) {
-            new TableSearch(generation.log, index == null ? null : generation.index(index), own.columns, probes)
+            new TableSearch(
+                            generation.log,
+                            index == null ? null : generation.index(index),
+                            own.columns,
+                            probes,
+                            rejected)
                     .run(moment == Moment.BEFORE ? positionBefore : position, base, wanted, receiver);
         }
     }
@@ -269,8 +247,8 @@ public final class TableCursor {
         out.writeUTF(logId);
         out.writeLong(base);
         out.writeLong(position);
-        out.writeLong(rows);
-        out.writeLong(checksum);
+        out.writeLong(sum.rows());
+        out.writeLong(sum.checksum());
         mark(position);
     }
 
@@ -283,7 +261,6 @@ public final class TableCursor {
         logId = in.readUTF();
         base = in.readLong();
         position = in.readLong();
-        rows = in.readLong();
-        checksum = in.readLong();
+        sum = new RowSum(in.readLong(), in.readLong());
     }
 }

@@ -79,7 +79,14 @@ public record TableEvents(
         int end = (int) Math.min(limit, (long) first + Limits.BATCH_ROWS);
         StoredColumn[] wide = columns.wideColumns(log);
         long bytes = 0;
-        for (int row = first; row < end && wide.length > 0; row++) {
+        for (StoredColumn column : wide) {
+            bytes += (long) column.maxLength() * (end - first);
+        }
+        if (bytes < Limits.BATCH_BYTES) {
+            return end;
+        }
+        bytes = 0;
+        for (int row = first; row < end; row++) {
             for (StoredColumn column : wide) {
                 bytes += column.length(row);
             }

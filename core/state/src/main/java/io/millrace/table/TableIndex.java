@@ -69,6 +69,7 @@ final class TableIndex {
         IndexKey.Keys found = keys.apply(Batch.of(rows.count(), values));
         Column[] key = found.values().columns();
         int[] hashes = HashHeads.hashes(key, found.values().size());
+        var unused = heads.prefetch(hashes);
         for (int i = 0; i < hashes.length; i++) {
             if (!hasNull(key, i)) {
                 int slot = log.slot(rows.get(found.rows().applyAsInt(i)));
@@ -87,8 +88,8 @@ final class TableIndex {
         return false;
     }
 
-    int firstEntry(int hash) {
-        return heads.get(hash);
+    int[] firstEntries(int[] hashes) {
+        return heads.getAll(hashes);
     }
 
     int nextEntry(int entry) {

@@ -19,10 +19,11 @@ final class TableSearch {
 
     private final TableColumns columns;
     private final Probes probes;
-    private final int[] hashes;
+    private final RejectedRows rejected;
+    private final BitSet skipped;
 
     /** By probe, its next entry or slot. */
-    private final int[] entries;
+    private int[] entries = {};
 
     /** A version is visible if it is before the end, and its successor is not before this row. */
     private int versionEnd;
@@ -30,13 +31,13 @@ final class TableSearch {
     private int end;
     private boolean[] isVisible = {};
 
-    TableSearch(RowLog log, @Nullable TableIndex index, TableColumns columns, Probes probes) {
+    TableSearch(RowLog log, @Nullable TableIndex index, TableColumns columns, Probes probes, RejectedRows rejected) {
         this.log = log;
         this.index = index;
         this.columns = columns;
         this.probes = probes;
-        this.hashes = HashHeads.hashes(probes.keys(), probes.count());
-        this.entries = new int[probes.count()];
+        this.rejected = rejected;
+        this.skipped = rejected.of(log);
     }
 
     /** The receiver is called without the lock of the log. */
@@ -70,12 +71,10 @@ final class TableSearch {
         for (Column key : keys) {
             hasNulls |= key.nulls() != null;
         }
-        for (int probe = 0; probe < entries.length; probe++) {
-            if (hasNulls && TableIndex.hasNull(keys, probe)) {
-                entries[probe] = RowLog.NONE;
-            } else {
-                entries[probe] = index == null ? log.firstSlot(hashes[probe]) : index.firstEntry(hashes[probe]);
-            }
+        int[] hashes = HashHeads.hashes(keys, probes.count());
+        entries = index == null ? log.firstSlots(hashes) : index.firstEntries(hashes);
+        for (int probe = 0; hasNulls && probe < entries.length; probe++) {
+            entries[probe] = TableIndex.hasNull(keys, probe) ? RowLog.NONE : entries[probe];
         }
     }
 
@@ -115,7 +114,7 @@ final class TableSearch {
         int entry = entries[probe];
         while (entry != RowLog.NONE && rows.count() - first < maxRows) {
             int row = log.versionBefore(log.newest(index == null ? entry : index.slot(entry)), versionEnd);
-            if (row != RowLog.NONE && row < end && isVisible[log.state(row)]) {
+            if (row != RowLog.NONE && row < end && isVisible[log.state(row)] && !skipped.get(row)) {
                 rows.add(row);
             }
             entry = index == null ? log.nextSlot(entry) : index.nextEntry(entry);
@@ -128,6 +127,7 @@ final class TableSearch {
     private Matches gather(RowNumbers rows, RowNumbers probesOfRows, int from, int to, BitSet wanted) {
         int[] matched = new int[to - from];
         RowNumbers distinct = distinct(rows.array(), from, matched);
+        rejected.offer(distinct);
         log.lock.readLock().lock();
         try {
             Batch found = Batch.of(distinct.count(), columns.gather(log, distinct, wanted));

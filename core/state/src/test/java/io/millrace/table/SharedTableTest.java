@@ -170,7 +170,7 @@ class SharedTableTest {
             Map<Long, String> found = new HashMap<>();
             Probes parents = new Probes(
                     new Column[] {new IntColumn(IntStream.range(0, PARENTS).toArray(), null, PARENTS)}, PARENTS, null);
-            cursor.find(BY_PARENT, parents, moment, needed, () -> {}, matches -> {
+            cursor.find(BY_PARENT, parents, moment, needed, new RejectedRows(), () -> {}, matches -> {
                 for (int i = 0; i < matches.count(); i++) {
                     int row = matches.matched()[i];
                     if (((IntColumn) matches.rows().column(1)).get(row) == matches.probes()[i]) {

@@ -27,7 +27,6 @@ import io.millrace.plan.spec.Columns;
 import io.millrace.plan.spec.JoinSpec;
 import io.millrace.plan.spec.JoinType;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -86,9 +85,9 @@ final class SharedJoins {
 
         /** The only input that a value depends on; -1 if there is none. */
         int inputOf(Expression value) {
-            BitSet read = InputColumns.of(List.of(value));
+
             return IntStream.range(0, inputs.size())
-                    .filter(input -> read.nextSetBit(0) >= start(input) && read.length() <= start(input + 1))
+                    .filter(input -> InputColumns.areWithin(value, start(input), start(input + 1)))
                     .findFirst()
                     .orElse(-1);
         }

@@ -8,6 +8,7 @@ import io.millrace.expression.ExpressionCompiler;
 import io.millrace.operators.OperatorEvaluation;
 import io.millrace.plan.expression.Expression;
 import io.millrace.table.Matches;
+import io.millrace.table.RejectedRows;
 import io.millrace.table.TableCursor;
 import java.util.BitSet;
 import java.util.List;
@@ -59,11 +60,15 @@ public final class CalcRelation implements Relation {
 
     @Override
     public Lookup lookup(List<Expression> keys, BitSet wanted, OperatorContext context) {
-        Lookup rows = input.lookup(calculation.overInput(keys), calculation.reads(wanted), context);
+        RejectedRows rejected = new RejectedRows();
+        Lookup rows = input instanceof TableRelation table
+                ? table.lookup(calculation.overInput(keys), calculation.reads(wanted), rejected, context)
+                : input.lookup(calculation.overInput(keys), calculation.reads(wanted), context);
         CompiledCalc calc = calculation.open();
         EvaluationContext evaluation = OperatorEvaluation.again();
         return (probes, moment, receiver) -> rows.find(probes, moment, found -> {
             Batch result = calc.apply(found.rows(), evaluation);
+            rejected.rejectAllBut(result == null ? 0 : result.size(), calc::inputRow);
             Matches left = result == null ? null : remaining(found, result, calc);
             if (left != null) {
                 receiver.accept(left);

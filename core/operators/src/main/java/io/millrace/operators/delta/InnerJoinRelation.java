@@ -5,7 +5,6 @@ import io.millrace.expression.EvaluationContext;
 import io.millrace.expression.ExpressionCompiler;
 import io.millrace.operators.OperatorEvaluation;
 import io.millrace.plan.expression.Expression;
-import io.millrace.plan.expression.InputColumns;
 import io.millrace.table.TableCursor;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -66,35 +65,18 @@ public final class InnerJoinRelation implements Relation {
         return type;
     }
 
-    /** The keys that depend on one input alone, over its columns, with their positions among all keys. */
-    private record Entry(int input, List<Expression> keys, int[] positions) {}
+    private record Entry(int input, InputKeys own) {}
 
     private Stream<Entry> entries(List<Expression> keys) {
         List<Expression> joined = result.overInput(keys);
         return IntStream.range(0, graph.inputs().size())
-                .mapToObj(input -> entry(input, joined))
-                .filter(entry ->
-                        !entry.keys.isEmpty() && graph.inputs().get(entry.input).canFind(entry.keys));
-    }
-
-    private Entry entry(int input, List<Expression> joined) {
-        int[] positions = IntStream.range(0, joined.size())
-                .filter(position -> {
-                    BitSet columns = InputColumns.of(List.of(joined.get(position)));
-                    return columns.nextSetBit(0) >= starts[input] && columns.length() <= starts[input + 1];
-                })
-                .toArray();
-        return new Entry(
-                input,
-                IntStream.of(positions)
-                        .mapToObj(
-                                position -> InputColumns.moved(joined.get(position), column -> column - starts[input]))
-                        .toList(),
-                positions);
+                .mapToObj(
+                        input -> new Entry(input, InputKeys.of(joined, starts[input], starts[input + 1], key -> true)))
+                .filter(entry -> entry.own.canSearch(graph.inputs().get(entry.input)));
     }
 
     private boolean isUnique(Entry entry) {
-        return graph.inputs().get(entry.input).isUnique(entry.keys);
+        return graph.inputs().get(entry.input).isUnique(entry.own.keys());
     }
 
     @Override
@@ -112,15 +94,17 @@ public final class InnerJoinRelation implements Relation {
     @Override
     public Lookup lookup(List<Expression> keys, BitSet wanted, OperatorContext context) {
         Entry entry = entries(keys)
-                .max(Comparator.comparing((Entry each) -> isUnique(each)).thenComparingInt(each -> each.keys.size()))
+                .max(Comparator.comparing((Entry each) -> isUnique(each))
+                        .thenComparingInt(each -> each.own.keys().size()))
                 .orElseThrow();
         InnerJoin join = new InnerJoin(this, wanted, context);
-        Lookup first = graph.inputs().get(entry.input).lookup(entry.keys, join.wantedColumns(entry.input), context);
+        Lookup first =
+                graph.inputs().get(entry.input).lookup(entry.own.keys(), join.wantedColumns(entry.input), context);
         EvaluationContext evaluation = OperatorEvaluation.again();
         return (probes, moment, receiver) -> {
             if (size(context, moment) > 0) {
                 first.find(
-                        probes.withKeys(entry.positions),
+                        probes.withKeys(entry.own.positions()),
                         moment,
                         found -> join.complete(entry.input, found, null, input -> moment, evaluation, receiver));
             }

@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 public final class OuterJoinOperator implements StatelessOperator {
     private final OuterJoinRelation relation;
     private final KeyTable changedKeys;
+    private final KeyTable retractedKeys;
+    private @Nullable OperatorContext context;
     private @Nullable OuterJoin join;
 
     /** The keys of the outer rows that may be left without a match. Their padded rows have to follow the last retraction of a match. */
@@ -39,6 +41,7 @@ public final class OuterJoinOperator implements StatelessOperator {
         this.changedKeys = new KeyTable(IntStream.of(relation.inner().key())
                 .mapToObj(column -> inner.getTypeAt(column).copy(true))
                 .toList());
+        this.retractedKeys = new KeyTable(changedKeys.types());
     }
 
     public static OperatorFactory factory(OuterJoinRelation relation, CostNote.Rule cost) {
@@ -48,10 +51,11 @@ public final class OuterJoinOperator implements StatelessOperator {
     }
 
     @Override
-    public void open(OperatorContext context) {
+    public void open(OperatorContext newContext) {
+        context = newContext;
         BitSet all = new BitSet();
         all.set(0, relation.type().getFieldCount());
-        join = new OuterJoin(relation, all, context);
+        join = new OuterJoin(relation, all, newContext);
     }
 
     private OuterJoin join() {
@@ -75,26 +79,42 @@ public final class OuterJoinOperator implements StatelessOperator {
     }
 
     private void processInner(Batch batch, Output output) {
-        Batch keys = newKeys(batch);
+        Batch keys = newKeys(changedKeys, batch);
         if (keys != null && relation.hasBothSides()) {
-            retractPadded(keys, output);
+            forEachUnmatched(
+                    mayBeUnmatched(keys, TableCursor.Moment.BEFORE),
+                    TableCursor.Moment.BEFORE,
+                    rows -> output.emit(Rows.deleted(rows)));
         } else if (keys != null) {
             emitTransitions(keys, output);
         }
         if (relation.hasBothSides()) {
+            noteUnmatched(relation.condition() == null ? newRetractedKeys(batch) : keys);
             join().ofInnerRows(batch, TableCursor.Moment.AFTER, (rows, origins) -> output.emit(rows));
         }
     }
 
-    /** The keys that the epoch changes for the first time, and that an outer row has; null if there are none. */
-    private @Nullable Batch newKeys(Batch batch) {
-        changedKeys.findOrInsert(batch, relation.inner().key(), new int[batch.size()]);
-        int count = changedKeys.newSlotCount();
-        if (count == 0) {
+    /** Adds the keys of some rows to a set. Returns the new ones, or at least those of them that an outer row has; null if there are none. */
+    private @Nullable Batch newKeys(KeyTable known, Batch batch) {
+        known.findOrInsert(batch, relation.inner().key(), new int[batch.size()]);
+        int count = known.newSlotCount();
+        Relation outer = relation.outer().relation();
+        if (count == 0 || outer.size(Objects.requireNonNull(context), TableCursor.Moment.AFTER) == 0) {
             return null;
         }
-        Batch keys = Batch.of(count, changedKeys.gatherKeys(changedKeys.newSlots(), count));
-        return where(keys, join().exist(keys, true, TableCursor.Moment.AFTER), true);
+        Batch keys = Batch.of(count, known.gatherKeys(known.newSlots(), count));
+        return outer.isFiltered() ? where(keys, join().exist(keys, true, TableCursor.Moment.AFTER), true) : keys;
+    }
+
+    /** If the key alone decides, one that only gets additions has a match afterwards. */
+    private @Nullable Batch newRetractedKeys(Batch batch) {
+        if (batch.rowKinds() == null) {
+            return null;
+        }
+        int[] rows = IntStream.range(0, batch.size())
+                .filter(row -> !Batch.isAddition(batch.rowKind(row)))
+                .toArray();
+        return rows.length == 0 ? null : newKeys(retractedKeys, batch.gather(rows, rows.length));
     }
 
     private static @Nullable Batch where(Batch rows, boolean[] flags, boolean value) {
@@ -107,12 +127,8 @@ public final class OuterJoinOperator implements StatelessOperator {
         return relation.condition() == null ? where(keys, join().exist(keys, false, moment), false) : keys;
     }
 
-    private void retractPadded(Batch keys, Output output) {
-        forEachUnmatched(
-                mayBeUnmatched(keys, TableCursor.Moment.BEFORE),
-                TableCursor.Moment.BEFORE,
-                rows -> output.emit(Rows.deleted(rows)));
-        Batch later = mayBeUnmatched(keys, TableCursor.Moment.AFTER);
+    private void noteUnmatched(@Nullable Batch keys) {
+        Batch later = keys == null ? null : mayBeUnmatched(keys, TableCursor.Moment.AFTER);
         if (later != null) {
             unmatchedKeys.add(later);
         }
@@ -177,6 +193,7 @@ public final class OuterJoinOperator implements StatelessOperator {
         unmatchedKeys.clear();
         if (changedKeys.size() > 0) {
             changedKeys.clear();
+            retractedKeys.clear();
         }
     }
 }

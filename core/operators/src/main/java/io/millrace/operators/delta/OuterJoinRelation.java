@@ -4,7 +4,6 @@ import io.millrace.data.Batch;
 import io.millrace.dataflow.OperatorContext;
 import io.millrace.expression.ExpressionCompiler;
 import io.millrace.plan.expression.Expression;
-import io.millrace.plan.expression.InputColumns;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.spec.Columns;
 import io.millrace.plan.spec.JoinSpec;
@@ -14,7 +13,6 @@ import io.millrace.table.TableCursor;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
@@ -43,10 +41,6 @@ public final class OuterJoinRelation implements Relation {
             return relation.canFind(relation.references(key));
         }
     }
-
-    /** Keys of one side, over its columns, with their positions among all keys. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Entry(List<Expression> keys, int[] positions) {}
 
     /** @param join is not inner or full, and its condition cannot fail */
     public OuterJoinRelation(Relation left, Relation right, JoinSpec join, RowType type, ExpressionCompiler compiler) {
@@ -97,25 +91,16 @@ public final class OuterJoinRelation implements Relation {
     }
 
     /** A column of the inner side that is not NULL comes from a match, which need not hold for an expression over it. */
-    private Entry entry(Side side, List<Expression> keys) {
-        int[] positions = IntStream.range(0, keys.size())
-                .filter(position -> {
-                    BitSet columns = InputColumns.of(List.of(keys.get(position)));
-                    return !columns.isEmpty()
-                            && side.own(columns).cardinality() == columns.cardinality()
-                            && (side.start == outer.start || keys.get(position) instanceof InputReference);
-                })
-                .toArray();
-        return new Entry(
-                IntStream.of(positions)
-                        .mapToObj(position -> InputColumns.moved(keys.get(position), column -> column - side.start))
-                        .toList(),
-                positions);
+    private InputKeys entry(Side side, List<Expression> keys) {
+        return InputKeys.of(
+                keys,
+                side.start,
+                side.start + side.width(),
+                key -> side.start == outer.start || key instanceof InputReference);
     }
 
     private boolean canFind(Side side, List<Expression> keys) {
-        Entry entry = entry(side, keys);
-        return !entry.keys.isEmpty() && side.relation.canFind(entry.keys);
+        return entry(side, keys).canSearch(side.relation);
     }
 
     @Override
@@ -125,7 +110,7 @@ public final class OuterJoinRelation implements Relation {
 
     @Override
     public boolean isUnique(List<Expression> keys) {
-        return outer.relation.isUnique(entry(outer, keys).keys)
+        return outer.relation.isUnique(entry(outer, keys).keys())
                 && (!hasBothSides() || inner.relation.isUnique(inner.relation.references(inner.key)));
     }
 
@@ -134,9 +119,9 @@ public final class OuterJoinRelation implements Relation {
         OuterJoin join = new OuterJoin(this, wanted, context);
         boolean isFromOuter = canFind(outer, keys);
         Side side = isFromOuter ? outer : inner;
-        Entry entry = entry(side, keys);
-        Lookup first = side.relation.lookup(entry.keys, join.wantedColumns(side), context);
-        return (probes, moment, receiver) -> first.find(probes.withKeys(entry.positions), moment, found -> {
+        InputKeys entry = entry(side, keys);
+        Lookup first = side.relation.lookup(entry.keys(), join.wantedColumns(side), context);
+        return (probes, moment, receiver) -> first.find(probes.withKeys(entry.positions()), moment, found -> {
             Batch rows = found.rows().gather(found.matched(), found.count());
             OuterJoin.Receiver results = (joined, origins) -> {
                 int[] ofProbes = new int[joined.size()];

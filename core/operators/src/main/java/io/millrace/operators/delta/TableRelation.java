@@ -9,6 +9,7 @@ import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputColumns;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.table.IndexKey;
+import io.millrace.table.RejectedRows;
 import io.millrace.table.TableCursor;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -51,6 +52,10 @@ public record TableRelation(
 
     @Override
     public Lookup lookup(List<Expression> keys, BitSet wanted, OperatorContext context) {
+        return lookup(keys, wanted, new RejectedRows(), context);
+    }
+
+    Lookup lookup(List<Expression> keys, BitSet wanted, RejectedRows rejected, OperatorContext context) {
         TableCursor table = context.table(scan);
         int[] columns =
                 (isUnique(keys) ? key.stream().mapToInt(column -> column) : InputColumns.of(keys).stream()).toArray();
@@ -69,8 +74,8 @@ public record TableRelation(
         if (index != null) {
             table.requireIndex(index);
         }
-        return (probes, moment, receiver) ->
-                table.find(index, probes.withKeys(positions), moment, wanted, context::checkCanceled, receiver);
+        return (probes, moment, receiver) -> table.find(
+                index, probes.withKeys(positions), moment, wanted, rejected, context::checkCanceled, receiver);
     }
 
     /** @param columns ascending */

@@ -55,4 +55,10 @@ public final class InputColumns {
     private static boolean isConstant(Expression expression) {
         return expression instanceof SearchRanges || expression instanceof Symbol;
     }
+
+    /** Whether a value reads some columns, and only those from the start to the end. */
+    public static boolean areWithin(Expression value, int start, int end) {
+        BitSet read = of(List.of(value));
+        return read.nextSetBit(0) >= start && read.length() <= end;
+    }
 }
