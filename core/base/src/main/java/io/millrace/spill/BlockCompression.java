@@ -20,7 +20,17 @@ public final class BlockCompression {
 
     private static final int RETAINED_BYTES = 1 << 16;
 
+    private final int minBytes;
     private byte[] buffer = {};
+
+    public BlockCompression() {
+        this(MIN_BYTES);
+    }
+
+    /** @param minBytes of a block that it tries to compress */
+    public BlockCompression(int minBytes) {
+        this.minBytes = minBytes;
+    }
 
     private static final class Lz4 {
         static final LZ4Compressor COMPRESSOR = LZ4Factory.fastestInstance().fastCompressor();
@@ -30,7 +40,7 @@ public final class BlockCompression {
 
     public void compress(byte[] plain, int length, RecordWriter out) {
         int compressed = length;
-        if (length >= MIN_BYTES && length <= MAX_BYTES) {
+        if (length >= minBytes && length <= MAX_BYTES) {
             byte[] into = buffer(Lz4.COMPRESSOR.maxCompressedLength(length));
             compressed = Lz4.COMPRESSOR.compress(plain, 0, length, into, 0, into.length);
         }

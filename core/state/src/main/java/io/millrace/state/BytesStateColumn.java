@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Strings and binary values by slot, in pages of bytes. A slot has 8 bytes: where its value lies and, in the lower half, how
  * long it is. Values begin at multiples of {@link #UNIT_BYTES}; their place is the number of a page times the units of a page
- * plus the unit in it. A state that grows gets more pages, and none of its bytes are copied; only the first page begins
- * small. A value that is larger than a page has one of its own size.
+ * plus the unit in it. A state that grows gets more pages, and only the first sixteen of them begin
+ * small and are copied. A value that is larger than a page has one of its own size.
  *
  * <p>A value that is replaced or released leaves a hole, and the next value of as many units takes it: a state whose rows
  * are replaced all the time stays as large as it is. The holes of a size are a list: each holds, in its first unit, the place
@@ -218,7 +218,7 @@ public final class BytesStateColumn extends StateColumn {
         if (page == pages.length) {
             pages = Arrays.copyOf(pages, page + Math.max(1, page >> 1));
         }
-        pages[page] = new byte[Math.max(bytes, PAGE_BYTES)];
+        pages[page] = new byte[(int) Math.max(bytes, Math.min(PAGE_BYTES, usedBytes / 16))];
         pageEnd = 0;
     }
 

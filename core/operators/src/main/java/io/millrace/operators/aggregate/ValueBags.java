@@ -4,6 +4,7 @@ import io.millrace.data.BytesColumn;
 import io.millrace.data.Column;
 import io.millrace.data.ColumnBuilder;
 import io.millrace.data.Values;
+import io.millrace.spill.BlockCompression;
 import io.millrace.spill.LengthPrefixed;
 import io.millrace.spill.RecordReader;
 import io.millrace.spill.RecordWriter;
@@ -14,6 +15,7 @@ import io.millrace.state.RowCodec;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link ValueBag} of each group. As objects, a small bag takes several times the bytes of its values. So while there are many, the small ones are
- * packed between epochs, as the records that they would be spilled as. Like an eviction, that changes no result.
+ * packed between epochs, as the records that they would be spilled as, of which the longer ones are compressed. Like an eviction, that changes no result.
  */
 final class ValueBags {
     /** A change unpacks all values of its bag, so larger bags stay objects. */
@@ -33,6 +35,9 @@ final class ValueBags {
 
     /** So many small bags may stay objects, so that frequently used ones are rarely unpacked. */
     private static final int MAX_OPEN_BAGS = 1024;
+
+    /** From this size on, a record has enough that repeats, such as the names in JSON objects. */
+    private static final int MIN_COMPRESSED_BYTES = 192;
 
     private static final int ASSUMED_BAG_BYTES = 128;
 
@@ -48,6 +53,8 @@ final class ValueBags {
     private final RowCodec codec;
     private final HeapSize valueSizes = new HeapSize();
 
+    private final BlockCompression compression = new BlockCompression(MIN_COMPRESSED_BYTES);
+    private final RecordWriter compressed = new RecordWriter();
     private @Nullable ValueBag[] open = {};
     private int openCount;
     private long openValues;
@@ -99,7 +106,8 @@ final class ValueBags {
             recent.set(slot);
             recentCount++;
             if (isPacked(slot)) {
-                decode(new RecordReader(packed().bytes(slot), packed().start(slot)), bag);
+                ByteBuffer record = unpack(slot);
+                decode(new RecordReader(record.array(), record.position()), bag);
                 packed().setNull(slot);
             }
         }
@@ -135,11 +143,22 @@ final class ValueBags {
             if (bag != null && bag.size() <= MAX_PACKED_VALUES) {
                 encode(bag, record.clear());
                 remove(slot);
-                packed().set(slot, record.buffer(), 0, record.size());
+                pack(slot, record.buffer(), record.size());
             }
         }
         recent.clear();
         recentCount = 0;
+    }
+
+    private void pack(int slot, byte[] record, int length) {
+        compression.compress(record, length, compressed.clear());
+        packed().set(slot, compressed.buffer(), 0, compressed.size());
+    }
+
+    /** The result is valid until the next bag is packed or unpacked. */
+    private ByteBuffer unpack(int slot) {
+        int start = packed().start(slot);
+        return compression.decompress(packed().bytes(slot), start, start + packed().length(slot));
     }
 
     private boolean isPacked(int slot) {
@@ -220,7 +239,8 @@ final class ValueBags {
         if (bag != null) {
             encode(bag, out);
         } else if (isPacked(slot)) {
-            out.write(packed().bytes(slot), packed().start(slot), packed().length(slot));
+            ByteBuffer record = unpack(slot);
+            out.write(record.array(), record.position(), record.remaining());
         }
     }
 
@@ -243,7 +263,7 @@ final class ValueBags {
             ahead.readNumber();
         }
         in.skip(ahead.position() - start);
-        packed().set(slot, in.bytes(), start, in.position());
+        pack(slot, Arrays.copyOfRange(in.bytes(), start, in.position()), in.position() - start);
     }
 
     /**
@@ -287,7 +307,7 @@ final class ValueBags {
             int size = in.readInt();
             if (size == PACKED) {
                 byte[] bytes = LengthPrefixed.read(in);
-                packed().set(slot, bytes, 0, bytes.length);
+                pack(slot, bytes, bytes.length);
             } else if (size != NO_BAG) {
                 ValueBag bag = get(slot);
                 bag.delimiter = in.readUTF();
