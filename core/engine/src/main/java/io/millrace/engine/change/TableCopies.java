@@ -90,26 +90,7 @@ public final class TableCopies {
 
     /** Whether a graph shares tables of which the state in a folder has copies. False if there is no state, or if it cannot be read. */
     public static boolean areIn(Path folder, Graph graph) {
-        List<String> cursors = cursorKeys(graph);
-        return !cursors.isEmpty() && SavedState.hasOtherNodes(folder, graph.keys(), cursors);
-    }
-
-    public static boolean sharesTables(Graph graph) {
-        return !cursorKeys(graph).isEmpty();
-    }
-
-    private static List<String> cursorKeys(Graph graph) {
-        return graph.nodes().stream()
-                .filter(node -> cursorOf(node) != null)
-                .map(node -> graph.keys().get(node.index()))
-                .toList();
-    }
-
-    private static TableChangesOperator.@Nullable Factory cursorOf(GraphNode node) {
-        return node instanceof GraphNode.OperatorNode operator
-                        && operator.factory() instanceof TableChangesOperator.Factory table
-                ? table
-                : null;
+        return SavedState.hasOtherNodes(folder, graph.keys(), graph.cursorKeys());
     }
 
     /**
@@ -180,7 +161,7 @@ public final class TableCopies {
         if (PartKinds.isCounting(kind) && TableLoad.leavesRowsOut(LengthPrefixed.read(part)) && !isKept(node)) {
             throw new Obstacle("a row fails in its query");
         }
-        TableChangesOperator.Factory table = cursorOf(shared.nodes().get(node));
+        TableChangesOperator.Factory table = Graph.cursorOf(shared.nodes().get(node));
         if (table != null) {
             cursors.ofScan(table.scan()).restore(part);
         }

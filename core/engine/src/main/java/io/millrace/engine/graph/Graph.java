@@ -2,6 +2,7 @@ package io.millrace.engine.graph;
 
 import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.Source;
+import io.millrace.operators.delta.TableChangesOperator;
 import io.millrace.plan.ClockColumns;
 import io.millrace.plan.OnError;
 import io.millrace.plan.TemporalFilter;
@@ -238,5 +239,21 @@ public final class Graph {
     /** Whether a row that a sink gets can be taken back. Otherwise each is part of the final answer. */
     public boolean revisesResults() {
         return sinks.stream().anyMatch(sink -> !sink.rows().isInsertOnly());
+    }
+
+    /** The {@link #keys} of the nodes that hold its positions in shared tables. */
+    public List<String> cursorKeys() {
+        return nodes().stream()
+                .filter(node -> cursorOf(node) != null)
+                .map(node -> keys().get(node.index()))
+                .toList();
+    }
+
+    /** Null unless the node is one of those. */
+    public static TableChangesOperator.@Nullable Factory cursorOf(GraphNode node) {
+        return node instanceof GraphNode.OperatorNode operator
+                        && operator.factory() instanceof TableChangesOperator.Factory table
+                ? table
+                : null;
     }
 }

@@ -45,8 +45,6 @@ public record SavedState(
         long nextEpoch,
         long arrived,
         boolean hasLost) {
-    /** Why a pipeline that shares its tables does not resume from the state of an earlier release or of a job. Nothing is wrong with that. */
-    public static final String HAS_COPIES = "its state has copies of tables that are shared here";
 
     private static final Logger LOG = LoggerFactory.getLogger(SavedState.class);
 
@@ -176,7 +174,7 @@ public record SavedState(
     public static boolean hasOtherNodes(StateFolder folder, List<String> nodes, List<String> telling) {
         boolean[] hasOthers = {false};
         try {
-            if (!folder.snapshots().isEmpty()) {
+            if (!telling.isEmpty() && !folder.snapshots().isEmpty()) {
                 var unused = readHead(folder, folder.newestSnapshot(), nodes, (kind, part) -> {
                     String node = kind == PartKinds.DATAFLOW || kind == PartKinds.EXCHANGE ? null : part.readUTF();
                     hasOthers[0] = node != null && !nodes.contains(node);

@@ -192,11 +192,8 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
     private static LastingState find(
             StateSettings settings, Graph graph, Dataflow dataflow, Map<Integer, Long> remembered, SinkHolds holds)
             throws InterruptedException {
-        List<String> cursors = dataflow.tables().sources().stream()
-                .map(source -> graph.keys().get(graph.outputs(source).get(0).to()))
-                .toList();
-        if (!cursors.isEmpty() && SavedState.hasOtherNodes(settings.folder(), graph.keys(), cursors)) {
-            ReplayCheck.rebuildIfPossible(graph, SavedState.HAS_COPIES);
+        if (SavedState.hasOtherNodes(settings.folder(), graph.keys(), graph.cursorKeys())) {
+            ReplayCheck.rebuildIfPossible(graph, "its state has copies of tables that are shared here");
         }
         SavedState saved = SavedState.find(
                 settings.folder(), graph.keys(), holds.forRecovery(remembered), new SourceInputs(graph));

@@ -44,8 +44,8 @@ public final class TableCursors implements AutoCloseable {
 
     public TableCursors(Graph graph) {
         for (GraphNode node : graph.nodes()) {
-            if (node instanceof GraphNode.OperatorNode operator
-                    && operator.factory() instanceof TableChangesOperator.Factory table) {
+            TableChangesOperator.Factory table = Graph.cursorOf(node);
+            if (table != null) {
                 TableCursor cursor = new TableCursor(table.type(), table.needed());
                 bySource.put(node.inputs().get(0).from(), new Input(cursor));
                 byScan.put(table.scan(), cursor);
