@@ -2,7 +2,6 @@ package io.millrace.connect.cdc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.millrace.base.Json;
 import io.millrace.connect.format.ByteSink;
 import io.millrace.connect.format.JsonText;
@@ -45,14 +44,8 @@ final class BinaryValues {
     interface Decoder {
         JsonNode decode(ByteBuffer value) throws IOException;
 
-        /** The bytes are Jackson's, like those of the same value from the log. */
         default void write(ByteBuffer value, ByteSink json) throws IOException {
-            JsonNode node = decode(value);
-            if (node instanceof TextNode text) {
-                JsonText.write(text.textValue(), json);
-            } else {
-                json.put(Json.mapper().writeValueAsBytes(node));
-            }
+            NodeBytes.write(decode(value), json);
         }
     }
 

@@ -11,6 +11,7 @@ import io.debezium.time.MicroDuration;
 import io.millrace.base.Json;
 import io.millrace.connect.cdc.SourceTable.RowIdentity;
 import io.millrace.connect.feed.FeedEvent;
+import io.millrace.connect.format.ByteSink;
 import io.millrace.data.Limits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -49,7 +50,7 @@ final class ChangeRecords {
     static final String UNAVAILABLE = "__debezium_unavailable_value";
 
     /** That as text, as bytes, and as an hstore. */
-    private static final Set<JsonNode> PLACEHOLDERS = Set.of(
+    private static final List<JsonNode> PLACEHOLDERS = List.of(
             TextNode.valueOf(UNAVAILABLE),
             BinaryNode.valueOf(UNAVAILABLE.getBytes(StandardCharsets.UTF_8)),
             TextNode.valueOf("{\"" + UNAVAILABLE + "\":\"" + UNAVAILABLE + "\"}"));
@@ -75,6 +76,10 @@ final class ChangeRecords {
     private final @Nullable RecentRows recent;
 
     private final StreamState state;
+    private final ByteSink buffer = new ByteSink();
+
+    /** Those of the last event. Most events share them, which spares their copies and their comparison. */
+    private Map<String, String> lastHeaders = Map.of();
 
     ChangeRecords(Catalog catalog, StreamState state, boolean isOfLog) {
         this.state = state;
@@ -104,10 +109,10 @@ final class ChangeRecords {
         ObjectNode oldKey = before == null ? null : key(table, before);
         List<FeedEvent> events = new ArrayList<>(2);
         if (oldKey != null && !oldKey.equals(key)) {
-            events.add(event(table, change, JSON.writeValueAsBytes(oldKey), null));
+            events.add(event(table, change, bytes(oldKey), null));
         }
         if (after != null && key != null) {
-            byte[] keyBytes = JSON.writeValueAsBytes(key);
+            byte[] keyBytes = bytes(key);
             ObjectNode row = JSON.createObjectNode();
             for (Field column : after.schema().fields()) {
                 if (table.keeps(column.name())) {
@@ -137,7 +142,7 @@ final class ChangeRecords {
             }
         }
 
-        byte[] bytes = JSON.writeValueAsBytes(row);
+        byte[] bytes = bytes(row);
         return describe(table, change, digest(table(change.getStruct("source")), bytes), bytes);
     }
 
@@ -158,10 +163,7 @@ final class ChangeRecords {
         List<FeedEvent> events = events(table, change);
         ObjectNode oldKey = before == null ? null : key(table, before);
         if (before != null && oldKey != null) {
-            net.add(
-                    rowId(table, change, before, identity),
-                    -1,
-                    describe(table, change, JSON.writeValueAsBytes(oldKey), null));
+            net.add(rowId(table, change, before, identity), -1, describe(table, change, bytes(oldKey), null));
         }
         for (FeedEvent event : events) {
             if (after != null && event.value() != null) {
@@ -182,7 +184,7 @@ final class ChangeRecords {
                 values.set(column.name(), value(table, row, column));
             }
         }
-        return name + " " + UUID.nameUUIDFromBytes(JSON.writeValueAsBytes(values));
+        return name + " " + UUID.nameUUIDFromBytes(bytes(values));
     }
 
     private FeedEvent event(StreamTable table, Struct change, byte[] key, byte @Nullable [] row) {
@@ -192,7 +194,7 @@ final class ChangeRecords {
         return describe(table, change, key, row);
     }
 
-    private static FeedEvent describe(StreamTable table, Struct change, byte[] key, byte @Nullable [] row) {
+    private FeedEvent describe(StreamTable table, Struct change, byte[] key, byte @Nullable [] row) {
         Struct source = change.getStruct("source");
         Map<String, String> headers = table.headers();
         METADATA.forEach((name, header) -> {
@@ -202,7 +204,8 @@ final class ChangeRecords {
             }
         });
 
-        return new FeedEvent(key, row, timeMillis(change), headers);
+        lastHeaders = headers.equals(lastHeaders) ? lastHeaders : Map.copyOf(headers);
+        return new FeedEvent(key, row, timeMillis(change), lastHeaders);
     }
 
     private @Nullable ObjectNode key(StreamTable table, Struct row) {
@@ -266,7 +269,7 @@ final class ChangeRecords {
             throws IOException, SQLException, InterruptedException {
         List<String> missing = new ArrayList<>();
         for (Map.Entry<String, JsonNode> column : row.properties()) {
-            if (PLACEHOLDERS.stream().anyMatch(column.getValue()::equals)) {
+            if (PLACEHOLDERS.contains(column.getValue())) {
                 missing.add(column.getKey());
             }
         }
@@ -305,13 +308,19 @@ final class ChangeRecords {
         return change.getString("op").equals("u") && (before == null || key.equals(key(table, before)));
     }
 
-    private static byte[] bytes(StreamTable table, ObjectNode row) throws IOException {
-        byte[] whole = JSON.writeValueAsBytes(row);
+    private byte[] bytes(ObjectNode row) throws IOException {
+        buffer.clear();
+        NodeBytes.write(row, buffer);
+        return buffer.toByteArray();
+    }
+
+    private byte[] bytes(StreamTable table, ObjectNode row) throws IOException {
+        byte[] whole = bytes(row);
         if (whole.length <= MAX_ROW_BYTES) {
             return whole;
         }
         omit(table, row, column -> row.has(column) && !table.selection.columns().contains(column));
-        return JSON.writeValueAsBytes(row);
+        return bytes(row);
     }
 
     private static void omit(StreamTable table, ObjectNode row, Predicate<String> columns) {

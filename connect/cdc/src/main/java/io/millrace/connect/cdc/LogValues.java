@@ -18,9 +18,14 @@ import io.debezium.relational.TableSchema;
 import io.debezium.relational.TableSchemaBuilder;
 import io.debezium.spi.converter.ConvertedField;
 import io.debezium.spi.converter.CustomConverter;
+import io.millrace.connect.format.TemporalText;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,16 +35,20 @@ import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.core.BaseConnection;
+import org.postgresql.core.Oid;
 
 /**
  * Converts values in PostgreSQL's text format with the classes that Debezium uses for the log, which has that format. So a copy supports
  * every type and every handling mode that the log does. Used by one thread.
  */
 final class LogValues {
+    private static final int YEAR_DIGITS = 4;
+
     private final PostgresConnectorConfig config;
     private final BaseConnection connection;
     private final TypeRegistry types;
     private final TableSchemaBuilder schemas;
+    private final TemporalText times = new TemporalText();
 
     LogValues(Map<String, String> settings, PostgresConnectorConfig config, PostgresConnection database)
             throws SQLException {
@@ -122,6 +131,10 @@ final class LogValues {
 
         @Nullable
         Object parse(int column, String text) {
+            int oid = columnTypes.get(column).getOid();
+            if ((oid == Oid.DATE || oid == Oid.TIMESTAMP || oid == Oid.TIMESTAMPTZ) && hasUsualYear(text)) {
+                return time(oid, text);
+            }
             Column described = columns.get(column);
             return PgOutputReplicationMessage.getValue(
                     described.name(),
@@ -145,6 +158,25 @@ final class LogValues {
         Struct convert(@Nullable Object[] values) {
             return schema.valueFromColumnData(values);
         }
+    }
+
+    private static boolean hasUsualYear(String time) {
+        return time.indexOf('-') == YEAR_DIGITS && !time.endsWith("BC");
+    }
+
+    /** What Debezium parses it to, in a tenth of the time. */
+    private Object time(int oid, String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
+        if (oid == Oid.DATE) {
+            return LocalDate.ofEpochDay(times.date(bytes, 0, bytes.length));
+        }
+        int end = oid == Oid.TIMESTAMP ? bytes.length : Math.max(text.lastIndexOf('+'), text.lastIndexOf('-'));
+        times.readTimestamp(bytes, 0, end, false);
+        Instant time = times.timestamp().toInstant();
+        return oid == Oid.TIMESTAMP
+                ? time
+                : time.minusSeconds(ZoneOffset.of(text.substring(end)).getTotalSeconds())
+                        .atOffset(ZoneOffset.UTC);
     }
 
     /** The log describes a column only by its type and modifier. */

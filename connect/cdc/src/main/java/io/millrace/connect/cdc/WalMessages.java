@@ -38,6 +38,7 @@ final class WalMessages {
 
     private final PostgresConnectorConfig config;
     private final LogValues values;
+    private final String database;
 
     /** By OID, the tables of the stream that the server has described. */
     private final Map<Integer, Relation> relations = new HashMap<>();
@@ -51,6 +52,7 @@ final class WalMessages {
     WalMessages(PostgresConnectorConfig config, LogValues values) {
         this.config = config;
         this.values = values;
+        this.database = config.databaseName();
     }
 
     /** Its offset only says that the slot exists. */
@@ -179,7 +181,7 @@ final class WalMessages {
 
     private Struct newChange(Relation relation, String operation) {
         Struct source = new Struct(SOURCE)
-                .put("db", config.databaseName())
+                .put("db", database)
                 .put("schema", relation.id().schema())
                 .put("table", relation.id().table())
                 .put("ts_ms", commitMillis)
