@@ -104,7 +104,9 @@ final class Pages {
 
     int[] gatherInts(RowNumbers rows) {
         int[] values = new int[rows.count()];
-        if (rows.isRange()) {
+        if (isEmpty()) {
+            return values;
+        } else if (rows.isRange()) {
             for (int done = 0, count; done < values.length; done += count) {
                 long position = ((long) rows.get(0) + done) << 2;
                 int offset = (int) position & OFFSET_MASK;
@@ -122,7 +124,9 @@ final class Pages {
 
     long[] gatherLongs(RowNumbers rows) {
         long[] values = new long[rows.count()];
-        if (rows.isRange()) {
+        if (isEmpty()) {
+            return values;
+        } else if (rows.isRange()) {
             for (int done = 0, count; done < values.length; done += count) {
                 long position = ((long) rows.get(0) + done) << 3;
                 int offset = (int) position & OFFSET_MASK;

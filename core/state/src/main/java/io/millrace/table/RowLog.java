@@ -247,10 +247,6 @@ final class RowLog {
         return found;
     }
 
-    long fingerprint(int row) {
-        return fingerprints.getLong(row);
-    }
-
     long[] fingerprints(RowNumbers rows) {
         return fingerprints.gatherLongs(rows);
     }
@@ -272,6 +268,14 @@ final class RowLog {
         return distance == 0 ? NONE : row - distance;
     }
 
+    int[] previous(RowNumbers rows) {
+        int[] found = toPrevious.gatherInts(rows);
+        for (int i = 0; i < found.length; i++) {
+            found[i] = found[i] == 0 ? NONE : rows.get(i) - found[i];
+        }
+        return found;
+    }
+
     int next(int row) {
         int distance = toNext.getInt(row);
         return distance == 0 ? ALIVE : row + distance;
@@ -289,6 +293,11 @@ final class RowLog {
     /** Whether a row replaces one with the same values in the columns of a {@link #mask}. */
     boolean isUnchanged(int row, long columnMask) {
         return (unchanged.getLong(row) & columnMask) == columnMask;
+    }
+
+    /** By row, the {@link #mask} of the columns that it has not changed. */
+    long[] unchangedColumns(RowNumbers rows) {
+        return unchanged.gatherLongs(rows);
     }
 
     /** For each hash, the first slot of the keys that have it. */

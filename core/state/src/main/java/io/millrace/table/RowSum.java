@@ -21,20 +21,23 @@ record RowSum(long rows, long checksum) {
 
     private RowSum after(RowLog log, RowNumbers versions, int baseRow) {
         long[] fingerprints = log.fingerprints(versions);
+        int[] previous = log.previous(versions);
+        RowNumbers replaced = new RowNumbers(log.hasReplacedRows() ? previous.length : 0);
         long count = rows;
         long sum = checksum;
         for (int i = 0; i < fingerprints.length; i++) {
             int row = versions.get(i);
-            int replaced = row >= baseRow ? log.previous(row) : RowLog.NONE;
-            if (replaced != RowLog.NONE && log.state(replaced) != RowLog.DELETED) {
-                count--;
-                sum -= log.fingerprint(replaced);
+            if (row >= baseRow && previous[i] != RowLog.NONE && log.state(previous[i]) != RowLog.DELETED) {
+                replaced.add(previous[i]);
             }
             if ((row >= baseRow || log.next(row) >= baseRow) && log.state(row) != RowLog.DELETED) {
                 count++;
                 sum += fingerprints[i];
             }
         }
-        return new RowSum(count, sum);
+        for (long fingerprint : log.fingerprints(replaced)) {
+            sum -= fingerprint;
+        }
+        return new RowSum(count - replaced.count(), sum);
     }
 }

@@ -47,6 +47,9 @@ public record TableEvents(
         RowNumbers rows = new RowNumbers(end - first);
         byte[] kinds = new byte[end - first];
         List<Failure> failures = new ArrayList<>(0);
+        RowNumbers all = RowNumbers.range(first, end);
+        int[] previous = log.previous(all);
+        long[] unchanged = log.hasReplacedRows() ? log.unchangedColumns(all) : new long[0];
         for (int row = first; row < end; row++) {
             int state = log.state(row);
             if (row < baseRow && (log.next(row) < baseRow || state == RowLog.DELETED)) {
@@ -57,9 +60,9 @@ public record TableEvents(
             if (fails) {
                 failures.add(new Failure(log.offset(row), log.failure(row)));
             }
-            boolean replaces = row >= baseRow && log.previous(row) != RowLog.NONE;
+            boolean replaces = row >= baseRow && previous[row - first] != RowLog.NONE;
             if (replaces
-                    ? !log.isUnchanged(row, columns.mask())
+                    ? (unchanged[row - first] & columns.mask()) != columns.mask()
                     : isVisible[state] || (fails && defects.of(state).hasKey())) {
                 kinds[rows.count()] = isVisible[state] ? Batch.UPDATE_AFTER : Batch.DELETE;
                 rows.add(row);
