@@ -107,7 +107,7 @@ final class ValueBags {
             recentCount++;
             if (isPacked(slot)) {
                 ByteBuffer record = unpack(slot);
-                decode(new RecordReader(record.array(), record.position()), bag);
+                decode(new RecordReader(record.array(), record.arrayOffset() + record.position()), bag);
                 packed().setNull(slot);
             }
         }
@@ -240,7 +240,7 @@ final class ValueBags {
             encode(bag, out);
         } else if (isPacked(slot)) {
             ByteBuffer record = unpack(slot);
-            out.write(record.array(), record.position(), record.remaining());
+            out.write(record.array(), record.arrayOffset() + record.position(), record.remaining());
         }
     }
 
