@@ -27,7 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** When snapshots are taken, on a simulated clock. */
 class SnapshotScheduleTest {
-    private static final Duration INTERVAL = Duration.ofSeconds(10);
+    /** Too short for a trickle to postpone a snapshot. */
+    private static final Duration INTERVAL = Duration.ofSeconds(8);
+
     private static final Duration TICK = Duration.ofSeconds(1);
 
     /** With this seed, the topic acknowledges rows only in its own turns. */
@@ -38,6 +40,7 @@ class SnapshotScheduleTest {
     private long nowMillis = 1_000;
     private long lastId;
     private long nanos;
+    private Duration interval = INTERVAL;
 
     @Test
     void anOutageOfASinkDoesNotPostponeLaterSnapshots() throws Exception {
@@ -57,6 +60,21 @@ class SnapshotScheduleTest {
             assertThat(lastSnapshot(loop)).isGreaterThan(first);
         } finally {
             loop.close();
+        }
+    }
+
+    @Test
+    void aTricklePostponesASnapshotOfTheDefaultIntervalByAMinuteAtMost() throws Exception {
+        interval = Duration.ofSeconds(10);
+        log.addSplit();
+        try (EpochLoop loop = loop()) {
+            loop.open();
+            long empty = lastSnapshot(loop);
+            run(loop, Duration.ofSeconds(40), true);
+            assertThat(lastSnapshot(loop)).isEqualTo(empty);
+
+            run(loop, Duration.ofSeconds(35), true);
+            assertThat(lastSnapshot(loop)).isGreaterThan(empty);
         }
     }
 
@@ -157,7 +175,7 @@ class SnapshotScheduleTest {
     }
 
     private EpochLoop loop(StateFolder folder, Graph graph) {
-        StateSettings state = new StateSettings(folder, INTERVAL.toMillis(), () -> nanos, false);
+        StateSettings state = new StateSettings(folder, interval.toMillis(), () -> nanos, false);
         return new EpochLoop(
                 "numbers",
                 graph,
