@@ -193,7 +193,7 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
             StateSettings settings, Graph graph, Dataflow dataflow, Map<Integer, Long> remembered, SinkHolds holds)
             throws InterruptedException {
         if (SavedState.hasOtherNodes(settings.folder(), graph.keys(), graph.cursorKeys())) {
-            ReplayCheck.rebuildIfPossible(graph, "its state has copies of tables that are shared here");
+            ReplayCheck.rebuildIfPossible(graph, SavedState.HAS_COPIES);
         }
         SavedState saved = SavedState.find(
                 settings.folder(), graph.keys(), holds.forRecovery(remembered), new SourceInputs(graph));

@@ -9,6 +9,7 @@ import io.millrace.app.pipeline.StateTransitions;
 import io.millrace.app.pipeline.WarmingRun;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.engine.recovery.SavedState;
 import io.millrace.plan.OnChange;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.server.change.HeldVersions;
@@ -155,7 +156,7 @@ final class StoredPipelines implements VersionLifecycle.Pipelines<StoredFacts> {
             case RESTART -> {
                 notices.say(
                         name,
-                        runtime.hasCopiesOfSharedTables(transitions.folderOf(name, facts.wanted()), facts.wanted())
+                        SavedState.HAS_COPIES.equals(facts.inputChange())
                                 ? name
                                         + " is computed again from the topics of its tables, which it now shares with other views."
                                         + " Until it has caught up, reads get its last rows."
