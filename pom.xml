@@ -540,6 +540,11 @@
         <artifactId>kafka-storage</artifactId>
         <version>${kafka.version}</version>
       </dependency>
+      <dependency> <!-- the version that Kafka's broker uses -->
+        <groupId>com.yammer.metrics</groupId>
+        <artifactId>metrics-core</artifactId>
+        <version>2.2.0</version>
+      </dependency>
       <dependency>
         <groupId>org.apache.kafka</groupId>
         <artifactId>kafka-server</artifactId>

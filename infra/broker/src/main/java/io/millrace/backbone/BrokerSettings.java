@@ -92,9 +92,10 @@ final class BrokerSettings {
     }
 
     private static void size(Map<String, String> settings) {
-        settings.put("num.network.threads", "2");
+        settings.put("num.network.threads", Runtime.getRuntime().availableProcessors() > 2 ? "2" : "1");
         settings.put("num.io.threads", "4");
         settings.put("background.threads", "2");
+        settings.put("group.coordinator.threads", "1"); // one for each partition of the offsets
         settings.put("num.recovery.threads.per.data.dir", "2");
 
         // The cleaner takes its whole buffer at the start, and copies a log once for each buffer of keys: 32 MB hold a
@@ -116,6 +117,8 @@ final class BrokerSettings {
         settings.put("log.flush.scheduler.interval.ms", "1000");
         // No-op records in the metadata log tell followers that the leader lives; there are none here.
         settings.put("metadata.max.idle.interval.ms", "0");
+        // Without followers, the high watermark of a partition is its end as soon as it is loaded.
+        settings.put("replica.high.watermark.checkpoint.interval.ms", "300000");
     }
 
     /**
@@ -125,8 +128,8 @@ final class BrokerSettings {
      */
     private static void sessions(Map<String, String> settings) {
         settings.put("controlled.shutdown.enable", "true");
-        settings.put("broker.heartbeat.interval.ms", "500");
-        settings.put("broker.session.timeout.ms", "9000");
+        settings.put("broker.heartbeat.interval.ms", "5000");
+        settings.put("broker.session.timeout.ms", "14000");
     }
 
     /**
@@ -135,7 +138,7 @@ final class BrokerSettings {
      * process often comes a millisecond before the last one has ended. Flink's Kafka tables ask for a timeout of an hour.
      */
     private static void transactions(Map<String, String> settings) {
-        settings.put("transaction.abort.timed.out.transaction.cleanup.interval.ms", "1000");
+        settings.put("transaction.abort.timed.out.transaction.cleanup.interval.ms", "3000");
         settings.put("add.partitions.to.txn.retry.backoff.ms", "1");
         settings.put("transaction.max.timeout.ms", "3600000");
     }

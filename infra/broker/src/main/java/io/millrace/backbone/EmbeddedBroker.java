@@ -165,10 +165,12 @@ public final class EmbeddedBroker implements AutoCloseable {
         gate.watchShareGroups(new ShareIsolation(broker));
         // The controller first: it holds the endpoints that the broker registers with.
         controller.startup();
+        controller.controllerApisHandlerPool().resizeThreadPool(1); // it only queues events, and each idle thread polls
         if (ends.hasCrashed()) {
             forgetFormerSelf(controller);
         }
         broker.startup();
+        MeterTicks.stop();
         LogFlusher.start(broker, gate);
         SegmentRoller.start(broker, controller.controller());
         SegmentRoller.count(broker, gate);
