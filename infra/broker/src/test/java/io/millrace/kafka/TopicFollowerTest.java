@@ -25,10 +25,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class TopicFollowerTest {
-    private static BrokerFixture broker;
+    static BrokerFixture broker;
 
-    private final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
-    private TopicFollower follower;
+    final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
+    TopicFollower follower;
 
     @BeforeAll
     static void startBroker(@TempDir Path folder) {
@@ -141,7 +141,7 @@ class TopicFollowerTest {
         assertThatThrownBy(never::get).hasRootCauseMessage("The follower is closed.");
     }
 
-    private String follow(String topic) {
+    String follow(String topic) {
         return follow(topic, () -> 0);
     }
 

@@ -47,6 +47,10 @@ public final class TopicFollower implements AutoCloseable {
     private static final long MISSING_TOPIC_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long NEW_PARTITIONS_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long BEGINNINGS_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** It keeps the connection open, and the consumer's metadata current. */
+    private static final long IDLE_FETCH_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private static final Duration POLL = Duration.ofSeconds(1);
     private static final Backoff BACKOFF = Backoff.exponential(Duration.ofMillis(100), Duration.ofSeconds(5));
 
@@ -115,6 +119,10 @@ public final class TopicFollower implements AutoCloseable {
     private final Queue<String> unfollowed = new ConcurrentLinkedQueue<>();
     private volatile @Nullable Consumer<byte[], byte[]> consumer;
     private volatile @Nullable MetadataListener metadataListener;
+
+    /** Null unless the broker is in this process. */
+    private volatile @Nullable LocalEnds local;
+
     private volatile boolean topicsChanged;
     private volatile boolean isPolling;
     private volatile boolean closed;
@@ -129,6 +137,7 @@ public final class TopicFollower implements AutoCloseable {
     private long nextMissingNanos;
     private long nextRefreshNanos;
     private long nextBeginningsNanos;
+    private long nextFetchNanos;
     private int timeoutsInARow;
 
     /**
@@ -230,6 +239,7 @@ public final class TopicFollower implements AutoCloseable {
 
     /** Ends a poll. Other requests are not interrupted: they wait behind a poll on the broker's side, and would never be answered. */
     private void wake() {
+        Optional.ofNullable(local).ifPresent(LocalEnds::wake);
         Consumer<byte[], byte[]> current = consumer;
         if (current != null && isPolling) {
             current.wakeup();
@@ -241,12 +251,14 @@ public final class TopicFollower implements AutoCloseable {
         while (!closed) {
             try {
                 Consumer<byte[], byte[]> opened = consumers.get();
-                try {
+                try (LocalEnds ends = LocalLog.at(address).map(LocalEnds::new).orElse(null)) {
+                    local = ends;
                     consumer = opened;
                     connectionCount = null;
                     partitions.clear();
                     nextRefreshNanos = System.nanoTime();
                     nextBeginningsNanos = System.nanoTime();
+                    nextFetchNanos = System.nanoTime();
                     PausedPartitions paused =
                             new PausedPartitions(opened, positions, this::unneededBefore, System::nanoTime);
                     while (!closed) {
@@ -254,6 +266,7 @@ public final class TopicFollower implements AutoCloseable {
                         failures = 0;
                     }
                 } finally {
+                    local = null;
                     consumer = null;
                     Thread.interrupted(); // close() interrupts; the consumer must still be able to close
                     opened.close(CloseOptions.timeout(CLOSE_TIMEOUT));
@@ -295,9 +308,12 @@ public final class TopicFollower implements AutoCloseable {
                 findDropped(from, from.assignment());
                 nextBeginningsNanos = System.nanoTime() + BEGINNINGS_NANOS;
             }
-            if (from.assignment().isEmpty()) {
+            if (sleepsWithoutFetch(from)) {
+                return;
+            } else if (from.assignment().isEmpty()) {
                 pause(50);
             } else {
+                nextFetchNanos = System.nanoTime() + IDLE_FETCH_NANOS;
                 deliver(from, paused);
             }
             lag.update(from);
@@ -312,6 +328,31 @@ public final class TopicFollower implements AutoCloseable {
             }
             outage.observe(address + ": " + e.getMessage());
         }
+    }
+
+    /** If the embedded broker has nothing new, it waits until it has, or until something else is due. */
+    private boolean sleepsWithoutFetch(Consumer<byte[], byte[]> from) {
+        LocalEnds ends = local;
+        if (ends == null
+                || !waiting.isEmpty()
+                || problem() != null
+                || System.nanoTime() - nextFetchNanos >= 0
+                || !ends.areReached(from)) {
+            return false;
+        }
+        boolean isDue = !asked.isEmpty() || topicsChanged || closed;
+        while (!isDue) {
+            isDue = ends.await(POLL)
+                    || !from.paused().isEmpty()
+                    || System.nanoTime() - nextBeginningsNanos >= 0
+                    || hasNewTopic(ends);
+        }
+        return true;
+    }
+
+    private boolean hasNewTopic(LocalEnds ends) {
+        return partitions.size() != sinks.size()
+                && sinks.keySet().stream().anyMatch(topic -> !partitions.containsKey(topic) && !ends.lacks(topic));
     }
 
     /** A poll returns empty whether there is nothing to read or nobody to read from; the client's metrics tell. */
@@ -450,7 +491,8 @@ public final class TopicFollower implements AutoCloseable {
     }
 
     private boolean findPartitions(Consumer<byte[], byte[]> from, String topic) {
-        List<PartitionInfo> found = from.partitionsFor(topic);
+        LocalEnds ends = local;
+        List<PartitionInfo> found = ends != null && ends.lacks(topic) ? null : from.partitionsFor(topic);
         if (found == null || found.isEmpty()) {
             return false;
         }
