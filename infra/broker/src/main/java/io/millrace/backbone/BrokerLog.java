@@ -146,6 +146,11 @@ final class BrokerLog extends LocalLog implements AutoCloseable {
     }
 
     @Override
+    public boolean hasConsumer(String topic) {
+        return gate.hasConsumer(topic);
+    }
+
+    @Override
     public Path folder() {
         return folder;
     }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
@@ -35,12 +36,18 @@ final class RequestGate implements AutoCloseable {
             ApiKeys.INIT_PRODUCER_ID,
             ApiKeys.END_TXN);
 
+    private static final long CONSUMER_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     /** By Kafka's log directory. Kafka creates the authorizer by its name, so it cannot be given a reference. */
     private static final Map<Path, RequestGate> OPEN = new ConcurrentHashMap<>();
 
     private final Path kafkaFolder;
     private final boolean needsOverlay;
     private final DiskGuard disk;
+
+    /** The time of the last fetch, for the topics that {@link #hasConsumer} was asked about. */
+    private final Map<String, Long> fetchedNanos = new ConcurrentHashMap<>();
+
     private volatile @Nullable LogOverlay overlay;
     private volatile @Nullable WritePause pause;
     private volatile @Nullable TransactionSync transactions;
@@ -109,6 +116,12 @@ final class RequestGate implements AutoCloseable {
         overlay = newOverlay;
     }
 
+    /** It counts the fetches since the first call for that topic. */
+    boolean hasConsumer(String topic) {
+        long nowNanos = System.nanoTime();
+        return nowNanos - fetchedNanos.computeIfAbsent(topic, first -> nowNanos - CONSUMER_NANOS) < CONSUMER_NANOS;
+    }
+
     /** See {@link LogOverlay#firstOwnOffset}. */
     long firstOffsetOfOverlay(TopicPartition name) {
         LogOverlay attached = overlay;
@@ -142,6 +155,9 @@ final class RequestGate implements AutoCloseable {
     }
 
     private void announce(ApiKeys api, String name, String clientId) {
+        if (api == ApiKeys.FETCH) {
+            fetchedNanos.replace(name, System.nanoTime());
+        }
         LogOverlay attached = overlay;
         if (attached == null) {
             if (needsOverlay

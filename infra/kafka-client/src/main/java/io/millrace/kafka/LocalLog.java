@@ -115,6 +115,11 @@ public abstract class LocalLog {
         return Optional.empty();
     }
 
+    /** Whether a client has fetched a topic within the last minute; true if that is not known. */
+    public boolean hasConsumer(String topic) {
+        return true;
+    }
+
     /** Null if the broker does not serve the partition now. */
     public abstract @Nullable LogAppender appender(TopicPartition partition);
 

@@ -7,6 +7,7 @@ import io.millrace.backbone.Topics;
 import io.millrace.base.Liveness;
 import io.millrace.base.Threads;
 import io.millrace.kafka.KafkaClients;
+import io.millrace.kafka.LocalLog;
 import io.millrace.kafka.ProducerProfile;
 import io.millrace.serve.log.TableCatalog;
 import io.millrace.serve.table.RowPolicies;
@@ -43,6 +44,7 @@ import org.slf4j.LoggerFactory;
 public final class Publisher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Publisher.class);
     private static final long LOOK_MILLIS = 1_000;
+    private static final long UNREAD_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long CLOSE_MILLIS = 500;
     private static final Duration ANSWER = Duration.ofSeconds(10);
     private static final TopicSpec AUDIT =
@@ -63,6 +65,8 @@ public final class Publisher implements AutoCloseable {
     private final TableEntries entries = new TableEntries(this::readEntries, changes -> write(CATALOG, changes));
     private final Set<String> failing = new HashSet<>();
     private @Nullable ImagePublisher images;
+    private @Nullable Object publishedVersion;
+    private long publishedNanos;
 
     private interface Write {
         void run() throws IOException, InterruptedException;
@@ -110,7 +114,7 @@ public final class Publisher implements AutoCloseable {
         ImageSource project = source.get();
         if (project == null) {
             closeImages();
-        } else {
+        } else if (isImageDue(project)) {
             attempt(TableCatalog.TOPIC, () -> publishImage(project));
         }
         attempt("the policies in " + TableCatalog.TOPIC, () -> entries.protectInherited(policies.get()));
@@ -124,12 +128,27 @@ public final class Publisher implements AutoCloseable {
                                 .toList())));
     }
 
+    /** Only replicas need the statuses and the heartbeat, and the embedded broker tells whether there is one. */
+    private boolean isImageDue(ImageSource project) {
+        boolean mayHaveReplica = LocalLog.at(bootstrapServers)
+                .map(log -> log.hasConsumer(ImageLog.IMAGES))
+                .orElse(true);
+        return mayHaveReplica
+                || !failing.isEmpty()
+                || System.nanoTime() - publishedNanos >= UNREAD_NANOS
+                || !project.version().equals(publishedVersion);
+    }
+
     /** A new table comes after its types and its status. Tables and policies are also published if the image's topic cannot be written. */
     private void publishImage(ImageSource project) throws InterruptedException {
+        Object version = project.version();
         ReadImage image = project.capture();
         if (image == null) {
             return;
         }
+        // An unsettled image may change without its version.
+        publishedVersion = image.retained() == null ? null : version;
+        publishedNanos = System.nanoTime();
         // A project without served tables need not have the rights to these topics.
         if (images != null || !image.tables().isEmpty()) {
             attempt(ImageLog.IMAGES, () -> {

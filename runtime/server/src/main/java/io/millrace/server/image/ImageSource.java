@@ -11,6 +11,9 @@ public interface ImageSource {
     @Nullable
     ReadImage capture();
 
+    /** Is equal for as long as only the statuses of the image change. It costs far less than a capture. */
+    Object version();
+
     /** Waits for what a replica asks for. Thread-safe. */
     ImageLog.Answer answer(ImageLog.Request request) throws InterruptedException;
 }

@@ -104,6 +104,16 @@ public final class LeaderImage implements ImageSource {
                         statuses(last.tables().keySet(), this::publishedPoint));
     }
 
+    @Override
+    public Object version() {
+        return List.of(
+                factory.catalog().image().revision(),
+                images.get().revision(),
+                factory.servedTables().revision(),
+                factory.servedTables().policies(),
+                isStarting.getAsBoolean());
+    }
+
     private ReadImage current(ProjectImage project) {
         boolean hasStarted = !isStarting.getAsBoolean();
         KnownSchema known = schema(project, hasStarted);
