@@ -38,6 +38,11 @@ public interface SchemaSource {
             return ForeignAccess.NONE;
         }
 
+        /** Stays equal only while its schemas, views and rights do, and costs less than reading those. Empty if the database cannot tell. */
+        default Optional<String> version() {
+            return Optional.empty();
+        }
+
         /** An estimate from the database's statistics, which scans no table. */
         default Size size(List<ForeignSchema.Table> tables) {
             return Size.UNKNOWN;

@@ -12,6 +12,7 @@ import java.sql.SQLException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -38,6 +39,10 @@ final class DatabaseInspector implements SchemaSource.Inspector {
 
         default ForeignAccess access() throws SQLException {
             return ForeignAccess.NONE;
+        }
+
+        default Optional<String> version() throws SQLException {
+            return Optional.empty();
         }
 
         List<Finding> checkServer() throws SQLException;
@@ -88,6 +93,11 @@ final class DatabaseInspector implements SchemaSource.Inspector {
     @Override
     public ForeignAccess access() {
         return ask(reader::access);
+    }
+
+    @Override
+    public Optional<String> version() {
+        return ask(reader::version);
     }
 
     @Override

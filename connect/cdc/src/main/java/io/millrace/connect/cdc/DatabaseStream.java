@@ -32,6 +32,7 @@ final class DatabaseStream implements AutoCloseable {
     private static final long CLOCK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long PING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long QUIET_PING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long RESCAN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long LAG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -68,6 +69,7 @@ final class DatabaseStream implements AutoCloseable {
     private long writersDueNanos = System.nanoTime();
     private long clockDueNanos = System.nanoTime();
     private long pingDueNanos = System.nanoTime();
+
     private long lagDueNanos = System.nanoTime();
     private @Nullable Clock clock;
 
@@ -201,7 +203,7 @@ final class DatabaseStream implements AutoCloseable {
             catalog.requireAsynchronous();
             state.lag.setClock(catalog.clockMillis());
             state.acknowledge();
-            pingDueNanos = System.nanoTime() + PING_INTERVAL_NANOS;
+            pingDueNanos = System.nanoTime() + (isSteady() ? QUIET_PING_INTERVAL_NANOS : PING_INTERVAL_NANOS);
         }
     }
 
@@ -320,6 +322,7 @@ final class DatabaseStream implements AutoCloseable {
             heardNanos = System.nanoTime(); // applying them can take long
         }
         if (hasChanges) {
+            pingDueNanos -= Math.max(0, pingDueNanos - System.nanoTime() - PING_INTERVAL_NANOS);
             gate.takeTurn();
         }
         return hasChanges;

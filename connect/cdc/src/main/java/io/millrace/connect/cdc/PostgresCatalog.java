@@ -86,6 +86,10 @@ final class PostgresCatalog implements Catalog {
     private Row server = new Row(Map.of());
     private List<Row> relations = List.of();
     private @Nullable Publication publication;
+    private String version = "";
+
+    /** They hold for as long as the {@link PostgresVersion} does. */
+    private final Map<Selection, Inspection> inspections = new HashMap<>();
 
     /** By name, as of their last inspection. */
     private final Map<String, Table> tables = new HashMap<>();
@@ -148,6 +152,7 @@ final class PostgresCatalog implements Catalog {
     public void use(Map<String, String> names) {
         releaseName();
         config.putAll(names);
+        version = "";
         slot = new ReplicationSlot(connection, config);
     }
 
@@ -175,8 +180,13 @@ final class PostgresCatalog implements Catalog {
     public List<Finding> refresh() throws SQLException {
         List<Finding> findings = new ArrayList<>(checkSettings());
         findings.addAll(slot().inspect(server.number("max_slots")));
-        relations = connection.rows(PostgresTables.RELATIONS);
-        publication = new Publication(connection, config);
+        String now = PostgresVersion.read(connection);
+        if (!now.equals(version)) {
+            inspections.clear();
+            relations = connection.rows(PostgresTables.RELATIONS);
+            publication = new Publication(connection, config);
+            version = now;
+        }
         return findings;
     }
 
@@ -193,10 +203,22 @@ final class PostgresCatalog implements Catalog {
 
     @Override
     public Inspection inspect(Selection selection) throws SQLException {
+        Inspection known = inspections.get(selection);
+        if (known == null) {
+            known = inspectAgain(selection);
+            inspections.put(selection, known);
+        }
+        return known;
+    }
+
+    private Inspection inspectAgain(Selection selection) throws SQLException {
         PostgresTables found = find(selection);
         found.tables().forEach(table -> tables.put(table.name(), table));
         List<Finding> findings = new ArrayList<>(found.findings());
-        printed.put(selection.pattern() + selection.key(), found.printedColumns());
+        if (!found.printedColumns()
+                .equals(printed.put(selection.pattern() + selection.key(), found.printedColumns()))) {
+            inspections.clear(); // another selection may have the same table
+        }
         boolean hasGap = false;
         if (!found.tables().isEmpty() && needsPublication(publication())) {
             publication().withdraw(found.tables());
@@ -408,6 +430,7 @@ final class PostgresCatalog implements Catalog {
     @Override
     public void unpublish(Selection selection, List<Selection> others) throws SQLException {
         printed.remove(selection.pattern() + selection.key());
+        inspections.clear();
         List<TablePattern> needed =
                 others.stream().map(other -> new TablePattern(other.pattern())).toList();
         for (Table table : find(selection).tables()) {

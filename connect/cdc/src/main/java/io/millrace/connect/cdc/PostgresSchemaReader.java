@@ -205,6 +205,11 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
                 connection, roles, zone == null ? setZone(connection).orElse("") : zone, announced);
     }
 
+    @Override
+    public Optional<String> version() throws SQLException {
+        return Optional.of(PostgresVersion.read(connection));
+    }
+
     /** By PostgreSQL's name. */
     static String zone(CatalogConnection connection, Map<String, String> config) throws SQLException {
         try {

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SchemaFollower implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SchemaFollower.class);
-    private static final long POLL_MILLIS = 1_000;
+
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long LONGEST_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -75,7 +76,12 @@ public final class SchemaFollower implements AutoCloseable {
         List<ForeignServer> servers = ForeignServer.of(catalog);
         if (!isIncomplete) {
             List<String> names = servers.stream().map(ForeignServer::name).toList();
-            if (watches.keySet().retainAll(names) || !knowsServers) {
+            List<Watch> before = List.copyOf(watches.values());
+            boolean hasRemoved = watches.keySet().retainAll(names);
+            before.stream()
+                    .filter(watch -> !names.contains(watch.wanted.name()))
+                    .forEach(Watch::wake);
+            if (hasRemoved || !knowsServers) {
                 protection.accept(now -> now.withholding(Map.of(), earlier -> !names.contains(earlier.server())));
             }
             knowsServers = true;
@@ -88,6 +94,7 @@ public final class SchemaFollower implements AutoCloseable {
                 Threads.startDaemon("schema of " + server.name(), watch::run);
             } else if (!isIncomplete) {
                 running.wanted = server;
+                running.wake();
             }
         }
     }
@@ -137,10 +144,12 @@ public final class SchemaFollower implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
+        watches.values().forEach(Watch::wake);
     }
 
     /** Each server has a thread, since one may not answer. */
     private final class Watch {
+        private final Semaphore wakeups = new Semaphore(0);
         private volatile ForeignServer wanted;
         private ForeignServer server;
         private SchemaSource.@Nullable Inspector database;
@@ -148,12 +157,20 @@ public final class SchemaFollower implements AutoCloseable {
         private String text = "";
         private List<Object> compared = List.of();
         private Map<String, Withheld> withheld = Map.of();
+
+        /** The project and the version of the database at the last complete read; empty if that is not known. */
+        private List<Object> read = List.of();
+
         private boolean hasFailed;
         private long dueNanos = System.nanoTime();
 
         Watch(ForeignServer server) {
             this.wanted = server;
             this.server = server;
+        }
+
+        void wake() {
+            wakeups.release();
         }
 
         private boolean isWanted() {
@@ -171,7 +188,7 @@ public final class SchemaFollower implements AutoCloseable {
                     } else if (System.nanoTime() - dueNanos >= 0) {
                         attempt();
                     }
-                    TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+                    var unused = wakeups.tryAcquire(dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -200,24 +217,30 @@ public final class SchemaFollower implements AutoCloseable {
         private void update() throws IOException {
             database = database == null ? server.connect(runtime) : database;
             long startNanos = System.nanoTime();
-            findDrift(database);
-            ForeignSchema now = server.describe(database);
+            ProjectCatalog catalog = Objects.requireNonNull(newest);
+            List<Object> versions = database.version()
+                    .map(version -> List.<Object>of(catalog, version))
+                    .orElse(List.of());
+            if (versions.isEmpty() || !versions.equals(read)) {
+                findDrift(database, catalog);
+                ForeignSchema now = server.describe(database);
+                if (!now.equals(schema)) {
+                    text = SchemaFile.text(server, now, runtime.plannerOptions());
+                    schema = now;
+                }
+                read = versions;
+            }
             dueNanos = startNanos
                     + Math.max(
                             INTERVAL_NANOS,
                             Math.min(LONGEST_INTERVAL_NANOS, PAUSE_PER_READ * (System.nanoTime() - startNanos)));
-            if (!now.equals(schema)) {
-                text = SchemaFile.text(server, now, runtime.plannerOptions());
-                schema = now;
-            }
             String stored = SchemaFile.stored(folder, server);
             if (!stored.replace("\r\n", "\n").equals(text.replace("\r\n", "\n")) && isWanted()) {
                 store(server, stored, text);
             }
         }
 
-        private void findDrift(SchemaSource.Inspector inspector) {
-            ProjectCatalog catalog = Objects.requireNonNull(newest);
+        private void findDrift(SchemaSource.Inspector inspector, ProjectCatalog catalog) {
             boolean isFollowed = Drift.canOccur(catalog, server);
             ForeignSchema.Views views = isFollowed ? inspector.definitions() : NO_VIEWS;
             ForeignAccess access = isFollowed ? inspector.access() : ForeignAccess.NONE;
@@ -255,6 +278,7 @@ public final class SchemaFollower implements AutoCloseable {
         private void disconnect() {
             Optional.ofNullable(database).ifPresent(SchemaSource.Inspector::close);
             database = null;
+            read = List.of();
         }
     }
 }
