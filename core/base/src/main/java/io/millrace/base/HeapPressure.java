@@ -5,6 +5,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,13 @@ final class HeapPressure {
     private static final long WINDOW_MILLIS = 60_000;
     private static final double FULL = 0.9;
     private static final double COLLECTING = 0.8;
+
+    private static final List<GarbageCollectorMXBean> COLLECTORS = ManagementFactory.getGarbageCollectorMXBeans();
+
+    /** Of the heap's pools, only the old generation supports a usage threshold. */
+    private static final List<MemoryPoolMXBean> OLD_POOLS = ManagementFactory.getMemoryPoolMXBeans().stream()
+            .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
+            .toList();
 
     private boolean wasFull;
     private long sinceMillis;
@@ -49,17 +57,14 @@ final class HeapPressure {
     }
 
     private static long collectingMillis() {
-        return ManagementFactory.getGarbageCollectorMXBeans().stream()
+        return COLLECTORS.stream()
                 .mapToLong(GarbageCollectorMXBean::getCollectionTime)
                 .sum();
     }
 
-    /** Of the heap's pools, only the old generation supports a usage threshold. */
     private static boolean isFull() {
-        for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
-            MemoryUsage usage = pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported()
-                    ? pool.getCollectionUsage()
-                    : null;
+        for (MemoryPoolMXBean pool : OLD_POOLS) {
+            MemoryUsage usage = pool.getCollectionUsage();
             if (usage != null && usage.getMax() > 0 && usage.getUsed() >= FULL * usage.getMax()) {
                 return true;
             }

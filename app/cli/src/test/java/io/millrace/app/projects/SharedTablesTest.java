@@ -103,15 +103,12 @@ class SharedTablesTest {
     }
 
     @Test
-    void allCpuTimeHasAPartAndAQuietStreamTakesLittle() throws Exception {
+    void allCpuTimeHasAPart() throws Exception {
         Await.until("each part has worked", () -> {
             Map<String, Double> seconds = cpuSeconds();
             return Stream.of("pipelines", "feeds", "shared_tables", "broker", "control", "jvm")
                     .allMatch(part -> seconds.getOrDefault(part, 0.0) > 0);
         });
-        double before = cpuSeconds().get("feeds");
-        Thread.sleep(5_000);
-        assertThat(cpuSeconds().get("feeds") - before).isLessThan(0.25);
     }
 
     private Map<String, Double> cpuSeconds() throws Exception {

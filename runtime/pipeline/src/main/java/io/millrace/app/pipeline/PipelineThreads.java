@@ -6,12 +6,12 @@ import io.millrace.serve.pipeline.CpuMeter;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
-import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -77,13 +77,9 @@ final class PipelineThreads implements CpuMeter {
 
     @Override
     public Map<Part, Long> processNanos() {
-        long total = ProcessHandle.current()
-                .info()
-                .totalCpuDuration()
-                .map(Duration::toNanos)
-                .orElse(-1L);
+        long total = TimeUnit.MILLISECONDS.toNanos(ProcessCpu.millis());
         Map<Part, Long> parts = new EnumMap<>(Part.class);
-        if (total >= 0 && !totals.isEmpty()) {
+        if (total > 0 && !totals.isEmpty()) {
             Stream.of(Part.values()).forEach(part -> parts.put(part, Math.max(0, totals.getOrDefault(part, 0L))));
             parts.put(
                     Part.JVM,

@@ -57,6 +57,11 @@ final class ChangedInputs implements AutoCloseable {
         watches.computeIfAbsent(pipeline, first -> new Watch()).savedMillis = System.currentTimeMillis();
     }
 
+    /** Whether some pipeline has data files. */
+    boolean isListing() {
+        return watches.values().stream().anyMatch(watch -> watch.listing != null || watch.last != null);
+    }
+
     List<Change> look(Map<String, Supervisor> supervisors) {
         watches.keySet().retainAll(supervisors.keySet());
         List<Change> changes = new ArrayList<>();

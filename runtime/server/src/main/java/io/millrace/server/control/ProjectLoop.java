@@ -62,6 +62,10 @@ import org.jspecify.annotations.Nullable;
 /** The control thread of a running project. It carries out what the catalog has recorded, and hands changed files to the pipelines and tables. */
 public final class ProjectLoop implements AutoCloseable {
     private static final long LOOK_MILLIS = 500;
+
+    /** While nothing is under way, the loop only checks that this is still so, and looks at everything this seldom. */
+    private static final long RESTING_LOOK_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private static final String FOLLOW_CATALOG = "finish a change of the project";
     private static final String HAND_OVER = "hand pipelines over to their clusters";
     private static final String MIGRATE = "migrate the project's data";
@@ -280,11 +284,13 @@ public final class ProjectLoop implements AutoCloseable {
 
     private void follow(StateExpiry expiry, Supplier<List<PipelineStatus>> statuses) {
         CatchUpReport catchUp = new CatchUpReport(notices);
+        long restUntilNanos = System.nanoTime();
         while (!isClosed) {
             long dueNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS);
             try {
                 while (System.nanoTime() - dueNanos < 0
                         && wakeups.tryAcquire(dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                    restUntilNanos = System.nanoTime();
                     if (controller.isAwaited()) {
                         steps.attemptNow(FOLLOW_CATALOG, controller::advance);
                     }
@@ -299,6 +305,11 @@ public final class ProjectLoop implements AutoCloseable {
             if (isClosed) {
                 return;
             }
+            boolean isAtRest = isAtRest();
+            if (isAtRest && System.nanoTime() - restUntilNanos < 0) {
+                continue;
+            }
+            restUntilNanos = System.nanoTime() + (isAtRest ? RESTING_LOOK_NANOS : 0);
             // A job may start only when the catalog has it, so that another machine would know of it.
             List<Runnable> acknowledgements = new ArrayList<>();
             boolean knowsDeployments = steps.attempt(
@@ -324,6 +335,21 @@ public final class ProjectLoop implements AutoCloseable {
             unanswered.forEach(decision -> decision.answer().complete(null));
             unanswered.clear();
         }
+    }
+
+    private boolean isAtRest() {
+        ProjectImage image = revisions.image();
+        return image != null
+                && image.problem() == null
+                && image.recorded().revision() == factory.catalog().image().revision()
+                && !image.recorded().hasUnfinishedChange()
+                && unapplied.isEmpty()
+                && !inputs.isListing()
+                && factory.editable().areAllOpen()
+                && factory.policies().isConfirmed()
+                && supervisors.values().stream().noneMatch(Supervisor::isChanging)
+                && files.isUntouched()
+                && elsewhere.isEmpty();
     }
 
     /** Returns whether all pipelines know the newest files and deployments. */

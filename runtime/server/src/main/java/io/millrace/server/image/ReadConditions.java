@@ -1,9 +1,11 @@
 package io.millrace.server.image;
 
+import io.millrace.base.Backoff;
 import io.millrace.data.MillraceException;
 import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.TableMoment;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -13,14 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** What one read knows about its tables, on a leader or a replica. It turns that into warnings and refusals. For one thread. */
 public final class ReadConditions {
-    private static final long RETRY_MILLIS = 20;
+    private static final Backoff RETRIES = Backoff.exponential(Duration.ofMillis(20), Duration.ofMillis(100));
 
     private final Map<String, List<TableCondition>> byTable = new LinkedHashMap<>();
     private final Set<String> warnings = new LinkedHashSet<>();
@@ -40,10 +41,11 @@ public final class ReadConditions {
             throws InterruptedException {
         long deadline = System.nanoTime() + ReadRules.ACKNOWLEDGED_TIMEOUT.toNanos();
         ReadConditions found = of(tables, conditions);
+        long attempts = 0;
         while (found.isWorthWaiting()
                 && System.nanoTime() - deadline < 0
                 && tables.stream().noneMatch(ServedTable::hasEnded)) {
-            TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+            Thread.sleep(RETRIES.delay(++attempts));
             found = of(tables, conditions);
         }
         return found;

@@ -98,6 +98,11 @@ public final class ProjectWatcher {
         return report(folder.look());
     }
 
+    /** See {@link SqlFolder#isUntouched}. */
+    public boolean isUntouched() {
+        return !isOutdated && folder.isUntouched();
+    }
+
     /** The same without waiting for an editor to finish. */
     public List<Change> lookAtOnce() {
         return report(folder.lookAtOnce());

@@ -45,7 +45,12 @@ public interface RemotePipelines extends AutoCloseable {
     /** Whether the pipeline or job of this name runs elsewhere, and so not here. */
     boolean has(String name);
 
-    /** The same for a SQL file, by the name that its pipeline would have. */
+    /** Whether all pipelines run here. */
+    default boolean isEmpty() {
+        return tables().isEmpty() && statuses().isEmpty();
+    }
+
+    /** As {@link #has}, for a SQL file, by the name that its pipeline would have. */
     default boolean hasFile(String name) {
         return has(name);
     }

@@ -53,6 +53,10 @@ public final class SqlFolder {
     private List<Path> found = List.of();
     private Map<String, String> functionFiles = Map.of();
     private long nextSearchNanos = System.nanoTime();
+
+    /** Of the folder itself, before the last look; null if that says nothing. */
+    private @Nullable Stamp folderStamp;
+
     private final Map<Path, Known> files = new TreeMap<>();
 
     /**
@@ -62,7 +66,20 @@ public final class SqlFolder {
      */
     public record Change(Path file, @Nullable ByteBuffer content) {}
 
-    private record Stamp(long size, FileTime modified) {}
+    private record Stamp(long size, FileTime modified) {
+        /** Null if the file is missing, or was written so lately that a further write might leave the same stamp. */
+        static @Nullable Stamp of(Path file) {
+            try {
+                BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+                FileTime modified = attributes.lastModifiedTime();
+                return System.currentTimeMillis() - modified.toMillis() > RECENT_MILLIS
+                        ? new Stamp(attributes.size(), modified)
+                        : null;
+            } catch (IOException e) {
+                return null;
+            }
+        }
+    }
 
     /** A file as it was told last, and as it was seen since; null: not there. */
     private static final class Known {
@@ -136,6 +153,7 @@ public final class SqlFolder {
 
     /** What has changed, in the order of names. A folder that cannot be read just now has not changed. */
     public List<Change> look() {
+        folderStamp = Stamp.of(folder);
         try {
             Set<Path> there = new HashSet<>(list());
             there.forEach(file -> files.computeIfAbsent(file, added -> new Known()));
@@ -163,6 +181,20 @@ public final class SqlFolder {
         } catch (IOException e) {
             return List.of();
         }
+    }
+
+    /** Whether a look would find nothing but, possibly, a new file in a subfolder. It lists no folder. */
+    public boolean isUntouched() {
+        if (!functionFiles.isEmpty() || folderStamp == null || !folderStamp.equals(Stamp.of(folder))) {
+            return false;
+        }
+        for (Map.Entry<Path, Known> each : files.entrySet()) {
+            Known known = each.getValue();
+            if (known.stamp == null || !known.stamp.equals(Stamp.of(each.getKey())) || known.hasChanged()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Reads files that the server itself has written, without waiting for them to settle. */
@@ -219,15 +251,13 @@ public final class SqlFolder {
         if (file.equals(functions())) {
             return UTF_8.encode(functionFiles.toString());
         }
+        Stamp stamp = Stamp.of(file);
+        if (stamp != null && stamp.equals(known.stamp)) {
+            return known.seen;
+        }
         try {
-            BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-            Stamp stamp = new Stamp(attributes.size(), attributes.lastModifiedTime());
-            boolean isOld = System.currentTimeMillis() - stamp.modified().toMillis() > RECENT_MILLIS;
-            if (isOld && stamp.equals(known.stamp)) {
-                return known.seen;
-            }
             ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(file));
-            known.stamp = isOld ? stamp : null;
+            known.stamp = stamp;
             return content;
         } catch (IOException e) {
             known.stamp = null;

@@ -182,6 +182,11 @@ public final class EditableTables implements AutoCloseable {
         update();
     }
 
+    /** Whether {@link #update} has nothing to open again. */
+    public boolean areAllOpen() {
+        return problems.isEmpty() && writers.values().stream().allMatch(TableWriter::isOpen);
+    }
+
     /** Why a definition is not in effect, if the status of no pipeline says so; else null. Does not block. */
     public @Nullable String problem() {
         return unreported;

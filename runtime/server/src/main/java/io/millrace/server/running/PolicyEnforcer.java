@@ -236,6 +236,11 @@ public final class PolicyEnforcer implements AutoCloseable {
         });
     }
 
+    /** Whether no relation waits for {@link #confirm}. */
+    public synchronized boolean isConfirmed() {
+        return edited.isEmpty();
+    }
+
     /** Ends a wait for rows. Called when nothing calls {@link #confirm} any more, and before the tables close. */
     @Override
     public void close() {

@@ -7,8 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +57,34 @@ class SqlFolderTest {
 
         assertThat(looks()).containsExactly("new.sql: SELECT 3", "orders.sql: SELECT 2");
         assertThat(looks()).isEmpty();
+    }
+
+    @Test
+    void isUntouchedOnlyWhileALookWouldFindNothing() throws Exception {
+        assertThat(looks()).isEmpty();
+        assertThat(folder.isUntouched())
+                .as("a further write may get the same time")
+                .isFalse();
+        settle();
+        Files.writeString(orders, "SELECT 2");
+        assertThat(folder.isUntouched()).isFalse();
+        settle();
+        Files.writeString(directory.resolve("new.sql"), "SELECT 3");
+        assertThat(folder.isUntouched()).isFalse();
+        settle();
+        Files.delete(directory.resolve("new.sql"));
+        assertThat(folder.isUntouched()).isFalse();
+    }
+
+    private void settle() throws Exception {
+        FileTime longAgo = FileTime.fromMillis(System.currentTimeMillis() - 60_000);
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.toList()) {
+                Files.setLastModifiedTime(file, longAgo);
+            }
+        }
+        var unused = looks();
+        assertThat(folder.isUntouched()).isTrue();
     }
 
     @Test

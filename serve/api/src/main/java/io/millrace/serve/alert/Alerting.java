@@ -35,6 +35,7 @@ public final class Alerting implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Alerting.class);
     private static final long ROUND_MILLIS = 200;
+    private static final long IDLE_MILLIS = 30_000;
     private static final long LAST_ANSWER_MILLIS = 3000;
 
     private final Liveness.Watch liveness = new Liveness.Watch("sends alerts");
@@ -87,6 +88,7 @@ public final class Alerting implements AutoCloseable {
             needsStatuses = true;
         }
         declarations.add(declaration);
+        wakeUps.release();
     }
 
     public AlertBoard board() {
@@ -106,13 +108,13 @@ public final class Alerting implements AutoCloseable {
             // Asked now: until a moment ago, another process may have sent them.
             CompletableFuture<Void> read = log.current();
             while (!read.isDone() || read.isCompletedExceptionally()) {
-                if (!pause()) {
+                if (!pause(ROUND_MILLIS)) {
                     return;
                 }
             }
             Dispatch dispatch = new Dispatch(log, board, tables, notifiers, pageUrl);
             boolean isFailing = false;
-            while (pause()) {
+            while (pause(isFailing || hasWork() ? ROUND_MILLIS : IDLE_MILLIS)) {
                 isFailing = !round(dispatch, isFailing);
             }
             long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LAST_ANSWER_MILLIS);
@@ -125,9 +127,17 @@ public final class Alerting implements AutoCloseable {
         }
     }
 
+    /** False for a project without rules and objectives, once the alerts of former ones have ended. */
+    private boolean hasWork() {
+        return needsStatuses
+                || !declarations.isEmpty()
+                || !log.alerts.all().isEmpty()
+                || !log.outbox.all().isEmpty();
+    }
+
     /** Whether to go on. */
-    private boolean pause() throws InterruptedException {
-        if (wakeUps.tryAcquire(ROUND_MILLIS, TimeUnit.MILLISECONDS)) {
+    private boolean pause(long millis) throws InterruptedException {
+        if (wakeUps.tryAcquire(millis, TimeUnit.MILLISECONDS)) {
             wakeUps.drainPermits();
         }
         return !isClosed;

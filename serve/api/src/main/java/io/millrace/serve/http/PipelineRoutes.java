@@ -6,10 +6,10 @@ import io.millrace.base.Futures;
 import io.millrace.kafka.TopicFollower;
 import io.millrace.serve.log.DeadLetter;
 import io.millrace.serve.log.DeadLetters;
+import io.millrace.serve.pipeline.CpuBreakdown;
 import io.millrace.serve.pipeline.DiskForecast;
 import io.millrace.serve.pipeline.PipelineHistory;
 import io.millrace.serve.pipeline.PipelineView;
-import io.millrace.serve.pipeline.ProcessCpu;
 import io.millrace.serve.pipeline.PrometheusMetrics;
 import io.millrace.serve.pipeline.StatusSampler;
 import io.millrace.serve.pipeline.WatermarkReport;
@@ -64,7 +64,7 @@ final class PipelineRoutes {
 
     record Disk(DiskForecast.@Nullable Report disk) {}
 
-    record Cpu(@Nullable ProcessCpu cpu) {}
+    record Cpu(@Nullable CpuBreakdown cpu) {}
 
     record DeadLetterList(long total, List<DeadLetter> deadLetters) {}
 

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +38,7 @@ public final class StatusSampler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StatusSampler.class);
 
     private static final long UNREAD_AFTER_NANOS = TimeUnit.SECONDS.toNanos(15);
-    private static final long UNREAD_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(4_500);
+    private static final long UNREAD_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(14_500);
 
     /** How long the first reader after a pause waits for a new sample. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
@@ -50,10 +51,14 @@ public final class StatusSampler implements AutoCloseable {
     private final Map<String, PipelineHistory> histories = new ConcurrentHashMap<>();
     private volatile Sample newest = new Sample(0, 0, false, List.of(), Map.of());
     private volatile long sampledNanos = System.nanoTime();
+
+    /** When the first attempt after the last success began; null if there was none. */
+    private volatile @Nullable Long attemptNanos;
+
     private volatile long readNanos = System.nanoTime();
     private volatile Future<?> wakeUp = CompletableFuture.completedFuture(null);
     private volatile CpuMeter cpuMeter = CpuMeter.NONE;
-    private volatile @Nullable ProcessCpu processCpu;
+    private volatile @Nullable CpuBreakdown processCpu;
     private volatile Supplier<@Nullable DiskSpace> diskSpace = () -> null;
     private volatile DiskForecast.@Nullable Report disk;
     private final DiskForecast forecast = new DiskForecast();
@@ -141,14 +146,15 @@ public final class StatusSampler implements AutoCloseable {
     }
 
     /** Null if it is not known. */
-    public @Nullable ProcessCpu processCpu() {
+    public @Nullable CpuBreakdown processCpu() {
         noteReader();
         return processCpu;
     }
 
-    /** The time since a sample last succeeded. */
+    /** For how long samples have been failing or hanging. */
     public Duration age() {
-        return Duration.ofNanos(System.nanoTime() - sampledNanos);
+        Long since = attemptNanos;
+        return since == null ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - since);
     }
 
     public Optional<PipelineView> pipeline(String name) {
@@ -197,10 +203,12 @@ public final class StatusSampler implements AutoCloseable {
 
     /** A supplier that fails must not end the sampling: the last sample stays, and the failure is told once. */
     private synchronized void withStatuses(BiConsumer<List<PipelineStatus>, Boolean> action) {
+        attemptNanos = Objects.requireNonNullElseGet(attemptNanos, System::nanoTime);
         try {
             boolean isComplete = hasLoadedPipelines.getAsBoolean(); // first, since loading may end during the next call
             action.accept(pipelines.get(), isComplete);
             sampledNanos = System.nanoTime();
+            attemptNanos = null;
             failing = false;
         } catch (RuntimeException e) {
             if (!failing) {
@@ -214,7 +222,7 @@ public final class StatusSampler implements AutoCloseable {
         double seconds = last.secondsUntil(nowNanos);
         sampleCpu(statuses, seconds);
         Map<CpuMeter.Part, Long> parts = cpuMeter.processNanos();
-        processCpu = ProcessCpu.between(processNanos, parts, seconds);
+        processCpu = CpuBreakdown.between(processNanos, parts, seconds);
         processNanos = parts;
         List<PipelineStatus> shown = recoveries.observe(statuses);
         List<PipelineView> views = views(shown, last, nowNanos);

@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
  */
 final class Checkpointer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Checkpointer.class);
-    private static final long TICK_MILLIS = 100;
+    private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     /** Between two rounds of maintenance while they find next to nothing to do. */
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -53,14 +54,14 @@ final class Checkpointer implements AutoCloseable {
 
     private final LogClients clients;
     private final MemoryBudget budget;
-    private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(Threads.daemonFactory("millrace-serve-checkpoints"));
+    private final ScheduledThreadPoolExecutor thread =
+            new ScheduledThreadPoolExecutor(1, Threads.daemonFactory("millrace-serve-checkpoints"));
     private volatile boolean isClosed;
 
     // The thread's own.
     private final Map<String, Kept> tables = new HashMap<>();
     private final Map<Path, Long> orphanedNanos = new HashMap<>();
-    private long dueNanos = System.nanoTime();
+    private Future<?> nextTick = CompletableFuture.completedFuture(null);
 
     /** A table and its topic. */
     interface Source {
@@ -105,9 +106,9 @@ final class Checkpointer implements AutoCloseable {
         this.directory = directory;
         this.clients = clients;
         this.budget = budget;
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        thread.execute(() -> tickAfter(BUSY_NANOS));
         var unused = thread.scheduleWithFixedDelay(
-                liveness.vital(this::tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
-        var unusedToo = thread.scheduleWithFixedDelay(
                 liveness.vital(this::beginCheckpoints),
                 interval.toMillis(),
                 interval.toMillis(),
@@ -144,7 +145,7 @@ final class Checkpointer implements AutoCloseable {
             return;
         }
         tables.put(topic, kept);
-        dueNanos = System.nanoTime();
+        tickAfter(BUSY_NANOS);
         CheckpointValidator validator = new CheckpointValidator(clients, topic, System.currentTimeMillis());
         try {
             TableFolder.Restored restored = kept.folder.restore(validator, table.memory()::fit);
@@ -161,7 +162,7 @@ final class Checkpointer implements AutoCloseable {
     }
 
     private void beginCheckpoints() {
-        dueNanos = System.nanoTime();
+        tickAfter(BUSY_NANOS);
         tables.values().removeIf(kept -> kept.source.table().hasEnded());
         for (Kept kept : tables.values()) {
             attempt(kept, () -> kept.folder.deleteUnused(kept.source.table().storedRows()));
@@ -182,11 +183,17 @@ final class Checkpointer implements AutoCloseable {
         kept.isSaveDue = true;
     }
 
+    private void tickAfter(long nanos) {
+        nextTick.cancel(false);
+        try {
+            nextTick = thread.schedule(liveness.vital(this::tick), nanos, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            // It is closed.
+        }
+    }
+
     private void tick() {
         long startNanos = System.nanoTime();
-        if (startNanos - dueNanos < 0) {
-            return;
-        }
         tables.values().removeIf(kept -> kept.source.table().hasEnded());
         boolean isBusy = budget.isAnyPipelineLoading();
         for (Kept kept : tables.values()) {
@@ -195,7 +202,7 @@ final class Checkpointer implements AutoCloseable {
             }
             isBusy |= kept.isSaveDue;
         }
-        dueNanos = isBusy || System.nanoTime() - startNanos >= BUSY_ROUND_NANOS ? startNanos : startNanos + QUIET_NANOS;
+        tickAfter(isBusy || System.nanoTime() - startNanos >= BUSY_ROUND_NANOS ? BUSY_NANOS : QUIET_NANOS);
     }
 
     private void maintain(Kept kept) throws IOException {

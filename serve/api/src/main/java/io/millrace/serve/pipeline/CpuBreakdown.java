@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  * @param seconds since its start
  * @param cores in use between the last two samples
  */
-public record ProcessCpu(double seconds, double cores, List<Share> parts) {
+public record CpuBreakdown(double seconds, double cores, List<Share> parts) {
     /** @param name a {@link CpuMeter.Part}, in lower case */
     public record Share(String name, double seconds, double cores) {}
 
     /** Null if the process cannot be measured. */
-    static @Nullable ProcessCpu between(
+    static @Nullable CpuBreakdown between(
             Map<CpuMeter.Part, Long> before, Map<CpuMeter.Part, Long> after, double intervalSeconds) {
         List<Share> parts = new ArrayList<>();
         new TreeMap<>(after).forEach((part, nanos) -> {
@@ -30,7 +30,7 @@ public record ProcessCpu(double seconds, double cores, List<Share> parts) {
         });
         return parts.isEmpty()
                 ? null
-                : new ProcessCpu(
+                : new CpuBreakdown(
                         CpuUse.round(parts.stream().mapToDouble(Share::seconds).sum()),
                         CpuUse.round(parts.stream().mapToDouble(Share::cores).sum()),
                         parts);
