@@ -17,6 +17,9 @@ public final class Pacer {
     /** The budget is one part in so many of a core. */
     private static final int BUDGET_DIVISOR = 20;
 
+    /** The same for a database's stream. Its reader, the shared tables, the export and the snapshots are not charged, and cost as much again. */
+    private static final int STREAM_BUDGET_DIVISOR = 2 * BUDGET_DIVISOR;
+
     /** What a quiet process may save up, so that a short burst does not wait. */
     private static final long MAX_CREDIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -170,7 +173,7 @@ public final class Pacer {
         public long waitNanos() {
             synchronized (Pacer.this) {
                 long roundNanos = Math.min(
-                        (totalCostNanos - costAtTurnNanos) * BUDGET_DIVISOR,
+                        (totalCostNanos - costAtTurnNanos) * STREAM_BUDGET_DIVISOR,
                         Math.max(USUAL_STREAM_ROUND_NANOS, withinLimitNanos(totalFixedNanos - fixedAtTurnNanos)));
                 return Math.max(0, turnNanos + roundNanos - nanoClock.getAsLong());
             }

@@ -125,7 +125,7 @@ class PacerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 6", "12, 72", "50, 200", "200, 780"})
+    @CsvSource({"1, 12", "12, 144", "50, 200", "200, 780"})
     void aStreamWaitsInProportionToWhatItsViewsHaveCost(int views, long waitMillis) {
         Pacer.StreamGate stream = pacer.streamGate();
         stream.takeTurn();
