@@ -5,8 +5,10 @@ import io.millrace.data.Column;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.spill.PageFile;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -60,6 +62,7 @@ final class RowLog {
     private final Pages collisions;
 
     private final HashHeads slots;
+    private final List<RowSum> sums = new ArrayList<>(List.of(RowSum.EMPTY));
     private int size;
     private int liveRows;
 
@@ -153,6 +156,14 @@ final class RowLog {
             liveRows += rowStates[i] == DELETED ? 0 : 1;
             size++;
         }
+        for (int step = sums.size(); step <= size / RowSum.STEP_ROWS; step++) {
+            sums.add(sumBefore(step - 1).afterEach(this, (step - 1) * RowSum.STEP_ROWS, step * RowSum.STEP_ROWS, 0));
+        }
+    }
+
+    /** That of the table after so many times {@link RowSum#STEP_ROWS} versions. */
+    RowSum sumBefore(int step) {
+        return sums.get(step);
     }
 
     private void link(int row, int hash) {

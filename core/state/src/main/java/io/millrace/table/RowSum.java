@@ -6,12 +6,31 @@ import io.millrace.data.Limits;
 record RowSum(long rows, long checksum) {
     static final RowSum EMPTY = new RowSum(0, 0);
 
+    /** A log keeps the sum before every so many rows, so that its cursors need not each add them up. */
+    static final int STEP_ROWS = 256;
+
     /**
      * The sum after further versions. Called under the lock of the log.
      *
      * @param baseRow versions that were replaced before this one do not count
      */
     RowSum after(RowLog log, int from, int to, int baseRow) {
+        // From the first row on, it makes no difference whether a replaced version has counted for a while.
+        int base = from == 0 && to >= baseRow ? 0 : baseRow;
+        int firstStep = (int) ((Math.max(from, base) + STEP_ROWS - 1L) / STEP_ROWS);
+        int lastStep = to / STEP_ROWS;
+        if (firstStep >= lastStep) {
+            return afterEach(log, from, to, base);
+        }
+        RowSum head = afterEach(log, from, firstStep * STEP_ROWS, base);
+        RowSum first = log.sumBefore(firstStep);
+        RowSum last = log.sumBefore(lastStep);
+        return new RowSum(head.rows + last.rows - first.rows, head.checksum + last.checksum - first.checksum)
+                .afterEach(log, lastStep * STEP_ROWS, to, base);
+    }
+
+    /** The same without the sums that the log keeps. */
+    RowSum afterEach(RowLog log, int from, int to, int baseRow) {
         RowSum sum = this;
         for (long first = from; first < to; first += Limits.BATCH_ROWS) {
             sum = sum.after(log, RowNumbers.range((int) first, (int) Math.min(to, first + Limits.BATCH_ROWS)), baseRow);

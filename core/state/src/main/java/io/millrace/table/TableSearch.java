@@ -94,8 +94,21 @@ final class TableSearch {
         int probe = firstProbe;
         log.lock.readLock().lock();
         try {
+            int lastEntry = RowLog.NONE;
+            int lastFirst = 0;
             for (; probe < entries.length && rows.count() < Limits.BATCH_ROWS; probe++) {
-                addVersions(probe, maxRows, rows);
+                int entry = entries[probe];
+                int first = rows.count();
+                if (entry == lastEntry && entry != RowLog.NONE) { // the rows of one parent usually follow each other
+                    for (int i = lastFirst; i < first; i++) {
+                        rows.add(rows.get(i));
+                    }
+                    entries[probe] = entries[probe - 1];
+                } else {
+                    addVersions(probe, maxRows, rows);
+                }
+                lastEntry = entry;
+                lastFirst = first;
                 while (probesOfRows.count() < rows.count()) {
                     probesOfRows.add(probe);
                 }
