@@ -24,7 +24,11 @@ public final class PageFile implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PageFile.class);
     private static final int MIN_EXTENT_BYTES = 16 * PAGE_BYTES;
-    private static final int MAX_EXTENT_BYTES = 1024 * PAGE_BYTES;
+    private static final int MAX_EXTENT_BYTES = 4096 * PAGE_BYTES;
+
+    /** The file grows by at most one part in so many. */
+    private static final int GROWTH_DIVISOR = 16;
+
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(MIN_EXTENT_BYTES);
 
     private final Path directory;
@@ -64,7 +68,8 @@ public final class PageFile implements AutoCloseable {
     /** The extent is written first, since a store into a hole of a full disk would be a crash and not an exception. */
     private void extend() throws IOException {
         long offset = sizeBytes;
-        int bytes = (int) Math.max(MIN_EXTENT_BYTES, Math.min(MAX_EXTENT_BYTES, Long.highestOneBit(offset / 4)));
+        int bytes = (int)
+                Math.max(MIN_EXTENT_BYTES, Math.min(MAX_EXTENT_BYTES, Long.highestOneBit(offset / GROWTH_DIVISOR)));
         FileChannel file = channel == null ? create() : channel;
         channel = file;
         for (long end = offset; end < offset + bytes; ) {

@@ -16,6 +16,7 @@ final class HashHeads {
 
     private static final long MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
     private static final int LINE_BITS = 3;
+    private static final int BUCKETS_PER_PAGE = PageFile.PAGE_BYTES / Long.BYTES;
 
     /** A probe continues in the next cache line, where the key's neighbors go too. It is odd, so it reaches every bucket. */
     private static final int STEP = (1 << LINE_BITS) + 1;
@@ -116,6 +117,7 @@ final class HashHeads {
         return ((mixed >>> (Long.SIZE - bits + LINE_BITS)) << LINE_BITS) | lane;
     }
 
+    /** Hashes keep their order, so the new buckets can take the pages of the old ones as those are emptied. */
     private void grow() {
         Pages old = buckets;
         long count = 1L << bits++;
@@ -125,8 +127,10 @@ final class HashHeads {
             if (found != 0) {
                 buckets.putLong(find((int) (found >>> Integer.SIZE)), found);
             }
+            if ((bucket + 1) % BUCKETS_PER_PAGE == 0) {
+                old.clearPageOfLong(bucket);
+            }
         }
-        old.clear();
     }
 
     void clear() {

@@ -154,6 +154,15 @@ final class Pages {
         return flags;
     }
 
+    /** Gives the page with an element of eight bytes back to the file. It then reads as zeros. */
+    void clearPageOfLong(long index) {
+        long position = index << 3;
+        if (isAllocated(position)) {
+            file.free(page(position));
+            pages[(int) (position >>> PageFile.PAGE_BITS)] = ZEROS;
+        }
+    }
+
     /** Gives its pages back to the file. */
     void clear() {
         for (int page = 0; page < pages.length; page++) {
