@@ -22,9 +22,6 @@ import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.table.catalog.ResolvedCatalogTable;
 import org.apache.flink.table.connector.source.DynamicTableSource;
 import org.apache.flink.table.connector.source.ScanTableSource;
-import org.apache.flink.table.factories.DynamicTableSourceFactory;
-import org.apache.flink.table.factories.FactoryUtil;
-import org.apache.flink.table.module.Module;
 import org.apache.flink.table.runtime.connector.source.ScanRuntimeProviderContext;
 import org.apache.flink.types.RowKind;
 
@@ -33,6 +30,9 @@ public final class PlanAnalysis {
     private final FlinkEnvironment flink;
     private final ServedCatalog catalog;
     private final Supplier<ClassLoader> classLoader;
+
+    /** A script has several plans, and each is analyzed several times. */
+    private final Map<CatalogTable, Set<RowKind>> rowKinds = new HashMap<>();
 
     /** @param classLoader sees the jars that the script has added so far */
     public PlanAnalysis(FlinkEnvironment flink, ServedCatalog catalog, Supplier<ClassLoader> classLoader) {
@@ -71,21 +71,28 @@ public final class PlanAnalysis {
     /** Empty if the native engine refuses the plan, which it reports itself. */
     Optional<SoundPlan> sound(Plan plan) {
 
-        Map<Integer, Set<RowKind>> kinds = new HashMap<>();
         Map<String, String> settings =
                 new HashMap<>(flink.getConfig().getConfiguration().toMap());
 
         try {
-            return Optional.of(SoundPlan.of(
-                    plan, scan -> kinds.computeIfAbsent(scan.id(), id -> rowKinds(scan)), sink -> true, settings));
+            return Optional.of(SoundPlan.of(plan, this::rowKinds, sink -> true, settings));
         } catch (PlanException | MillraceException e) {
             return Optional.empty();
         }
     }
 
     Set<RowKind> rowKinds(TableSourceScan scan) {
-        return ask(scan, source -> source.getChangelogMode().getContainedKinds())
-                .orElse(Set.of(RowKind.INSERT));
+        CatalogTable table = scan.source().table();
+        Set<RowKind> known = rowKinds.get(table);
+        if (known != null) {
+            return known;
+        }
+        Optional<Set<RowKind>> asked =
+                ask(scan, source -> source.getChangelogMode().getContainedKinds());
+        if (asked.isPresent() && table.definition() != null) {
+            rowKinds.put(table, asked.get());
+        }
+        return asked.orElse(Set.of(RowKind.INSERT));
     }
 
     /** False also if the source cannot say it here. */
@@ -106,14 +113,8 @@ public final class PlanAnalysis {
             return Optional.empty();
         }
         try {
-            DynamicTableSource source = FactoryUtil.createDynamicTableSource(
-                    flink.factory(table.getCatalog(), DynamicTableSourceFactory.class, Module::getTableSourceFactory),
-                    identifier,
-                    definition == null ? resolved : resolved.copy(definition.options()),
-                    Map.of(),
-                    flink.getConfig(),
-                    classLoader.get(),
-                    table.isTemporary());
+            DynamicTableSource source = flink.source(
+                    table, definition == null ? resolved : resolved.copy(definition.options()), classLoader.get());
             return source instanceof ScanTableSource scanned ? Optional.of(question.apply(scanned)) : Optional.empty();
         } catch (RuntimeException | LinkageError e) { // Some sources cannot run on Flink, or not in this process.
             return Optional.empty();

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URL;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,20 +13,25 @@ import java.util.stream.Stream;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.api.InsertConflictStrategy;
 import org.apache.flink.table.api.TableConfig;
+import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.api.config.TableConfigOptions;
 import org.apache.flink.table.api.internal.TableEnvironmentImpl;
 import org.apache.flink.table.catalog.Catalog;
 import org.apache.flink.table.catalog.CatalogManager;
 import org.apache.flink.table.catalog.CatalogStoreHolder;
+import org.apache.flink.table.catalog.ContextResolvedTable;
 import org.apache.flink.table.catalog.FunctionCatalog;
 import org.apache.flink.table.catalog.GenericInMemoryCatalog;
 import org.apache.flink.table.catalog.ObjectIdentifier;
+import org.apache.flink.table.catalog.ResolvedCatalogTable;
+import org.apache.flink.table.connector.source.DynamicTableSource;
 import org.apache.flink.table.delegation.Executor;
 import org.apache.flink.table.delegation.ExecutorFactory;
 import org.apache.flink.table.delegation.Parser;
 import org.apache.flink.table.delegation.Planner;
 import org.apache.flink.table.expressions.DefaultSqlFactory;
 import org.apache.flink.table.factories.ApiFactoryUtil;
+import org.apache.flink.table.factories.DynamicTableSourceFactory;
 import org.apache.flink.table.factories.Factory;
 import org.apache.flink.table.factories.FactoryUtil;
 import org.apache.flink.table.factories.PlannerFactoryUtil;
@@ -46,6 +52,7 @@ import org.jspecify.annotations.Nullable;
 /** Flink's catalogs and functions in streaming mode. Its planner takes seconds to load, so that waits until something is written in its dialect. */
 public final class FlinkEnvironment extends TableEnvironmentImpl {
     private final ModuleManager modules;
+    private final Map<String, DynamicTableSourceFactory> sourceFactories = new HashMap<>();
 
     private FlinkEnvironment(
             CatalogManager catalogs,
@@ -127,6 +134,32 @@ public final class FlinkEnvironment extends TableEnvironmentImpl {
 
     public FunctionCatalog functions() {
         return functionCatalog;
+    }
+
+    /** The connector of a table that is read, as it would be with the options of {@code declared}. */
+    public DynamicTableSource source(ContextResolvedTable table, ResolvedCatalogTable declared, ClassLoader loader) {
+        return FactoryUtil.createDynamicTableSource(
+                Optional.ofNullable(factory(
+                                table.getCatalog(), DynamicTableSourceFactory.class, Module::getTableSourceFactory))
+                        .orElseGet(() -> sourceFactory(declared, loader)),
+                table.getIdentifier(),
+                declared,
+                Map.of(),
+                getConfig(),
+                loader,
+                table.isTemporary());
+    }
+
+    /** Flink would search all jars for each table. Null if there is none, which Flink then explains. */
+    private @Nullable DynamicTableSourceFactory sourceFactory(ResolvedCatalogTable table, ClassLoader loader) {
+        String connector = table.getOptions().getOrDefault(FactoryUtil.CONNECTOR.key(), "");
+        try {
+            return sourceFactories.computeIfAbsent(
+                    connector,
+                    first -> FactoryUtil.discoverFactory(loader, DynamicTableSourceFactory.class, connector));
+        } catch (ValidationException e) {
+            return null;
+        }
     }
 
     /** That of the catalog or of a module, which takes precedence over the option that names a connector; null if neither has one. */

@@ -29,9 +29,6 @@ import org.apache.flink.table.catalog.ResolvedSchema;
 import org.apache.flink.table.connector.source.DynamicTableSource;
 import org.apache.flink.table.connector.source.ScanTableSource;
 import org.apache.flink.table.connector.source.abilities.SupportsReadingMetadata;
-import org.apache.flink.table.factories.DynamicTableSourceFactory;
-import org.apache.flink.table.factories.FactoryUtil;
-import org.apache.flink.table.module.Module;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.TimestampKind;
@@ -58,14 +55,7 @@ public final class SourceTables {
         if (!isBound(table)) {
             return Optional.empty();
         }
-        DynamicTableSource connector = FactoryUtil.createDynamicTableSource(
-                flink.factory(table.getCatalog(), DynamicTableSourceFactory.class, Module::getTableSourceFactory),
-                table.getIdentifier(),
-                table.getResolvedTable(),
-                Map.of(),
-                flink.getConfig(),
-                flink.classLoader(),
-                table.isTemporary());
+        DynamicTableSource connector = flink.source(table, table.getResolvedTable(), flink.classLoader());
         MetadataColumns metadata = MetadataColumns.read(table, connector);
         if (!metadata.keys().isEmpty()) {
             ((SupportsReadingMetadata) connector).applyReadableMetadata(metadata.keys(), DataTypes.of(metadata.row()));
