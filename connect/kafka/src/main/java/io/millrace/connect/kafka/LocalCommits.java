@@ -86,8 +86,15 @@ final class LocalCommits implements AutoCloseable {
     /** The log tells a writer only of the successors that come after it, so the transaction looks for an earlier one. */
     private @Nullable OverlayWriter writer() throws InterruptedException {
         if (writer == null && System.nanoTime() - retryNanos >= 0) {
-            writer = log.newWriter(transactionalId);
-            emptyTransaction.commit();
+            OverlayWriter claimed = log.newWriter(transactionalId);
+            try {
+                emptyTransaction.commit();
+                writer = claimed;
+            } finally {
+                if (writer == null) {
+                    claimed.close();
+                }
+            }
         }
         return writer;
     }
