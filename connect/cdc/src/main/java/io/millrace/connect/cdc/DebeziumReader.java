@@ -1,5 +1,6 @@
 package io.millrace.connect.cdc;
 
+import io.millrace.base.Causes;
 import io.millrace.base.Threads;
 import io.millrace.connect.plugin.PluginOffsets;
 import io.millrace.connect.plugin.PluginSource;
@@ -149,10 +150,8 @@ final class DebeziumReader implements LogReader {
         List<SourceRecord> records = batches.poll();
         if (records != null || failed == null) {
             return records == null ? List.of() : records;
-        } else if (failed instanceof Error error) {
-            throw error;
         }
-        throw (Exception) failed;
+        throw Causes.asException(failed);
     }
 
     @Override

@@ -164,7 +164,7 @@ final class LogValues {
         return time.indexOf('-') == YEAR_DIGITS && !time.endsWith("BC");
     }
 
-    /** What Debezium parses it to, in a tenth of the time. */
+    /** What Debezium parses it to, without its date formats. */
     private Object time(int oid, String text) {
         byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
         if (oid == Oid.DATE) {

@@ -4,6 +4,7 @@ import io.debezium.config.Configuration;
 import io.debezium.connector.postgresql.PostgresConnectorConfig;
 import io.debezium.connector.postgresql.connection.PostgresConnection;
 import io.debezium.relational.TableId;
+import io.millrace.base.Causes;
 import io.millrace.base.Threads;
 import io.millrace.connect.cdc.CatalogConnection.Row;
 import io.millrace.connect.feed.FeedEvent;
@@ -245,10 +246,8 @@ final class PostgresCopy implements AutoCloseable {
         if (rows != null || failed == null) {
             isComplete = rows != null && rows.isLast();
             return rows;
-        } else if (failed instanceof Error error) {
-            throw error;
         }
-        throw (Exception) failed;
+        throw Causes.asException(failed);
     }
 
     private void abort() {

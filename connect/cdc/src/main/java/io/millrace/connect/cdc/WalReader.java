@@ -4,6 +4,7 @@ import io.debezium.config.Configuration;
 import io.debezium.connector.postgresql.PostgresConnectorConfig;
 import io.debezium.connector.postgresql.connection.PostgresConnection;
 import io.debezium.jdbc.JdbcConfiguration;
+import io.millrace.base.Causes;
 import io.millrace.base.Threads;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
@@ -211,10 +212,8 @@ final class WalReader implements LogReader {
         List<SourceRecord> taken = drain();
         if (!taken.isEmpty() || failed == null) {
             return taken;
-        } else if (failed instanceof Error error) {
-            throw error;
         }
-        throw (Exception) failed;
+        throw Causes.asException(failed);
     }
 
     /** As Debezium does, it gives a heartbeat now and then while the server has nothing to send. */
