@@ -103,6 +103,34 @@ class SharedTablesTest {
     }
 
     @Test
+    void anUpdateOfOtherColumnsRunsNoEpochAndSurvivesAKill() throws Exception {
+        long before = epochs("by_region");
+        long ofReader = epochs("ratings");
+        for (int id = 1; id <= 10; id++) {
+            postgres.execute("UPDATE orders SET rating = 10 + id WHERE id = " + id);
+            awaitViews();
+        }
+        Await.until("the status has the reader's epochs", () -> epochs("ratings") >= ofReader + 10);
+        assertThat(epochs("by_region"))
+                .as("the first load may have ended later")
+                .isLessThan(before + 3);
+
+        postgres.execute("UPDATE orders SET cents = cents + 1 WHERE id <= 5");
+        awaitViews();
+        postgres.execute("UPDATE orders SET rating = 30 WHERE id <= 10");
+        awaitViews();
+        server.close();
+        postgres.execute("UPDATE orders SET shop = shop + 1 WHERE id <= 10");
+        server = new Server(folder, server.brokerPort());
+        awaitViews();
+        assertThat(server.log()).doesNotContain("error:", "from scratch");
+    }
+
+    private long epochs(String view) throws Exception {
+        return server.get("/api/pipelines/" + view).path("epochs").asLong();
+    }
+
+    @Test
     void allCpuTimeHasAPart() throws Exception {
         Await.until("each part has worked", () -> {
             Map<String, Double> seconds = cpuSeconds();

@@ -44,6 +44,7 @@ final class AlignedCuts {
     private final Member member;
     private final DatabaseSources databases;
     private final LargeSteps largeSteps;
+    private final OmittedInput omitted;
     private final boolean readsTables;
     private final Map<Integer, String> tables = new HashMap<>();
     private final Map<Integer, Long> watermarks = new HashMap<>();
@@ -91,6 +92,7 @@ final class AlignedCuts {
         this.timeline = alignment.timeline();
         this.feeds = feeds;
         this.clock = settings.clock();
+        this.omitted = new OmittedInput(source -> hasCaughtUp && feeds.isShared(source));
         this.readsTables = alignment.readsTables(graph);
         Map<String, Boolean> tracked = new HashMap<>();
         for (GraphNode.SinkNode node : graph.sinks()) {
@@ -168,12 +170,12 @@ final class AlignedCuts {
             }
             isAtPoint = false;
             goalSinceMillis = clock.millis();
-            return new Step(step.taken(), List.of(), null);
+            return new Step(omitted.before(step.taken()), List.of(), null);
         }
         goal = null;
         isAtPoint = true;
         member.completed(cut, step.after().splits(), step.after().endedSources());
-        return new Step(step.taken(), advancedWatermarks(cut), cut);
+        return new Step(omitted.before(step.taken()), advancedWatermarks(cut), cut);
     }
 
     /** The loop could only wait for a reader that has yet to hand over its first rows for the boundary, and those wake it. */
@@ -249,18 +251,20 @@ final class AlignedCuts {
     }
 
     /**
-     * Publishes the point of a step that takes nothing, without an epoch: upstream pipelines have advanced, but their tables have not changed.
-     * All epochs have to be delivered.
+     * Publishes the point of a step without an epoch: upstream pipelines or databases have advanced, but what the pipeline reads of their
+     * tables has not changed. All epochs have to be delivered.
      *
      * @return false if the step needs an epoch
      */
     boolean publishIfUnchanged(Step step, long lastEpoch) {
         Commit last = published;
         Cut cut = step.cut();
-        boolean isUnchanged = step.taken().isEmpty()
-                && !step.taken().allFinished()
-                && step.watermarks().isEmpty();
-        if (!isUnchanged || cut == null || last == null || last.epoch() != lastEpoch || incomplete != null) {
+        if (!step.watermarks().isEmpty()
+                || cut == null
+                || last == null
+                || last.epoch() != lastEpoch
+                || incomplete != null
+                || !omitted.tryOmit(step.taken())) {
             return false;
         }
         cut.setNextChange(last.cut().nextChangeMillis());

@@ -96,6 +96,10 @@ final class SourceFeeds {
             return opened.isEmpty() && batches.isEmpty() && finishedSplits.isEmpty() && finishedSources.isEmpty();
         }
 
+        Taken withBatches(List<TakenBatch> others) {
+            return new Taken(opened, others, finishedSplits, finishedSources, allFinished);
+        }
+
         List<EpochRecord.Range> ranges() {
             List<EpochRecord.Range> ranges = new ArrayList<>();
             for (TakenBatch each : batches) {
@@ -346,6 +350,10 @@ final class SourceFeeds {
         shared = tables.sources();
         List<Transition.Skip> own = skips;
         tables.share(node, own, batch -> SkippedEvents.without(own, batch));
+    }
+
+    boolean isShared(int source) {
+        return shared.contains(source);
     }
 
     /** The queues of all splits; null until every reader has opened its splits. */
