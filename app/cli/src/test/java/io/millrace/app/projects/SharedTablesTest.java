@@ -103,7 +103,7 @@ class SharedTablesTest {
     }
 
     @Test
-    void anUpdateOfOtherColumnsRunsNoEpochAndSurvivesAKill() throws Exception {
+    void updatesOfOtherColumnsShareAnEpochAndSurviveAKill() throws Exception {
         long before = epochs("by_region");
         long ofReader = epochs("ratings");
         for (int id = 1; id <= 10; id++) {
@@ -111,9 +111,7 @@ class SharedTablesTest {
             awaitViews();
         }
         Await.until("the status has the reader's epochs", () -> epochs("ratings") >= ofReader + 10);
-        assertThat(epochs("by_region"))
-                .as("the first load may have ended later")
-                .isLessThan(before + 3);
+        assertThat(epochs("by_region")).isLessThan(before + 10);
 
         postgres.execute("UPDATE orders SET cents = cents + 1 WHERE id <= 5");
         awaitViews();
@@ -121,6 +119,27 @@ class SharedTablesTest {
         awaitViews();
         server.close();
         postgres.execute("UPDATE orders SET shop = shop + 1 WHERE id <= 10");
+        server = new Server(folder, server.brokerPort());
+        awaitViews();
+        assertThat(server.log()).doesNotContain("error:", "from scratch");
+    }
+
+    /** Such a table is not shared, and one commit of the stream has batches for each partition. */
+    @Test
+    void aTableWithSeveralPartitionsSurvivesAKill() throws Exception {
+        postgres.execute(
+                "CREATE TABLE visits (id int PRIMARY KEY, shop int); INSERT INTO visits SELECT i, i % 7 FROM generate_series(1, 500) i");
+        Files.writeString(
+                folder.resolve("visits.sql"),
+                "SET 'table.sql-dialect' = 'postgres';\nCREATE TABLE visits (id int PRIMARY KEY, shop int) "
+                        + OPTIONS.formatted(postgres.port(), PostgresServer.USER, "visits")
+                                .replace("WITH (", "WITH ('log.partitions' = '3', "));
+        save("visitors", "SELECT s.region AS k, sum(v.id) AS v FROM visits v JOIN shops s ON s.id = v.shop GROUP BY 1");
+        awaitViews();
+        postgres.execute("UPDATE visits SET shop = shop + 1 WHERE id % 2 = 0; DELETE FROM visits WHERE id % 9 = 0");
+        awaitViews();
+        server.close();
+        postgres.execute("UPDATE visits SET shop = 0 WHERE id % 5 = 0");
         server = new Server(folder, server.brokerPort());
         awaitViews();
         assertThat(server.log()).doesNotContain("error:", "from scratch");

@@ -273,6 +273,11 @@ final class AlignedCuts {
         return true;
     }
 
+    /** See {@link OmittedInput#untilDueNanos}. */
+    long untilOmittedDueNanos() {
+        return omitted.untilDueNanos();
+    }
+
     /** An epoch without input leaves the pipeline at its last cut. The point must name it, since a snapshot can replace the earlier records. */
     void extendLastCut(long epoch) {
         if (lastCut != null && lastCutEpoch == epoch - 1) {

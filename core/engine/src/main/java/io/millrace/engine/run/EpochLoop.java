@@ -392,7 +392,7 @@ public final class EpochLoop implements AutoCloseable {
         loading.look(clock.steadyMillis());
         gate.followTimeline(
                 resumed == null && (switchover == null || !switchover.hadBounds()), settings.clock(), feeds::signal);
-        boolean isTimerDue = isTimerDue() || gate.needsEpoch(hasCaughtUp());
+        boolean isTimerDue = isTimerDue() || gate.needsEpoch(hasCaughtUp()) || cuts.untilOmittedDueNanos() == 0;
         AlignedCuts.Step step = cuts.next(isTimerDue, catchUp.isInSight());
         if (step != null) {
             gate.take(step);

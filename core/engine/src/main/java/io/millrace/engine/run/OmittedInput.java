@@ -3,6 +3,7 @@ package io.millrace.engine.run;
 import io.millrace.data.Limits;
 import io.millrace.dataflow.SourceBatch;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
@@ -11,13 +12,14 @@ import java.util.stream.Stream;
  * leaves them to its next epoch. No record has them until then, and a restart reads them again. Used by the epoch loop's thread.
  */
 final class OmittedInput {
-    /** They bound the next record, and how far the pipeline's position holds back the compaction of the table and its topic. */
-    private static final int MAX_BATCHES = 64;
+    /** An epoch takes them by then, since the end of a copy, the status and compaction all go by the recorded positions. */
+    private static final long MAX_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long MAX_EVENTS = 16L * Limits.BATCH_ROWS;
 
     private final IntPredicate isShared;
     private List<SourceFeeds.TakenBatch> batches = List.of();
+    private long dueNanos;
 
     /** @param isShared whether a source reads a shared table */
     OmittedInput(IntPredicate isShared) {
@@ -28,10 +30,17 @@ final class OmittedInput {
     SourceFeeds.Taken before(SourceFeeds.Taken taken) {
         List<SourceFeeds.TakenBatch> omitted = batches;
         batches = List.of();
-        return omitted.isEmpty()
-                ? taken
-                : taken.withBatches(Stream.concat(omitted.stream(), taken.batches().stream())
-                        .toList());
+        if (omitted.isEmpty()) {
+            dueNanos = System.nanoTime() + MAX_DELAY_NANOS;
+            return taken;
+        }
+        return taken.withBatches(
+                Stream.concat(omitted.stream(), taken.batches().stream()).toList());
+    }
+
+    /** {@code Long.MAX_VALUE} if it has nothing. */
+    long untilDueNanos() {
+        return batches.isEmpty() ? Long.MAX_VALUE : Math.max(0, dueNanos - System.nanoTime());
     }
 
     /** Keeps what {@link #before} has returned, if it needs no epoch. */
@@ -47,7 +56,6 @@ final class OmittedInput {
             events += batch.to() - batch.from();
         }
         if (events > MAX_EVENTS
-                || taken.batches().size() > MAX_BATCHES
                 || taken.allFinished()
                 || !taken.withBatches(List.of()).isEmpty()) {
             return false;

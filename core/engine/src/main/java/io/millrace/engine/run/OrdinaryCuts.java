@@ -104,7 +104,13 @@ final class OrdinaryCuts {
         } else if (pauseNanos > 0) {
             return Math.min(pauseNanos, lookNanos);
         }
-        return isHeldUp || (cuts != null && cuts.isWaiting()) ? lookNanos : Long.MAX_VALUE;
+        return isHeldUp || (cuts != null && cuts.isWaiting()) ? lookNanos : untilOmittedDueNanos();
+    }
+
+    /** When an epoch has to take the {@link OmittedInput}; {@code Long.MAX_VALUE} if there is none. */
+    long untilOmittedDueNanos() {
+        AlignedCuts cuts = aligned;
+        return cuts == null ? Long.MAX_VALUE : cuts.untilOmittedDueNanos();
     }
 
     /** What the next epoch takes; null if none is to run now. */
