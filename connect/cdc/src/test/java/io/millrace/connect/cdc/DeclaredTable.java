@@ -65,7 +65,9 @@ final class DeclaredTable implements SplitOutput, AutoCloseable {
         all.putIfAbsent("table-name", name);
         int keyColumns = Integer.parseInt(Objects.requireNonNullElse(all.remove(KEY_COLUMNS), "1"));
         all.put("heartbeat.interval", "200 ms"); // and so the catalog is inspected sooner
-        all.put("debezium.poll.interval.ms", "20");
+        if (!(connector instanceof PostgresConnector)) { // with this option, Debezium would read its log
+            all.put("debezium.poll.interval.ms", "20");
+        }
         type = (RowType) LogicalTypeParser.parse(
                 "ROW<" + columns + "> NOT NULL", getClass().getClassLoader());
         this.connector = connector;
