@@ -303,7 +303,12 @@ final class RowLog {
 
     /** Whether a row replaces one with the same values in the columns of a {@link #mask}. */
     boolean isUnchanged(int row, long columnMask) {
-        return (unchanged.getLong(row) & columnMask) == columnMask;
+        return includes(unchanged.getLong(row), columnMask);
+    }
+
+    /** Whether one {@link #mask} has all columns of another. */
+    static boolean includes(long mask, long other) {
+        return (mask & other) == other;
     }
 
     /** By row, the {@link #mask} of the columns that it has not changed. */

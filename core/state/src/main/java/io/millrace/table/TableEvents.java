@@ -62,7 +62,7 @@ public record TableEvents(
             }
             boolean replaces = row >= baseRow && previous[row - first] != RowLog.NONE;
             if (replaces
-                    ? (unchanged[row - first] & columns.mask()) != columns.mask()
+                    ? !RowLog.includes(unchanged[row - first], columns.mask())
                     : isVisible[state] || (fails && defects.of(state).hasKey())) {
                 kinds[rows.count()] = isVisible[state] ? Batch.UPDATE_AFTER : Batch.DELETE;
                 rows.add(row);

@@ -121,10 +121,8 @@ final class CommitFiles {
             CommitFormat.writeTable(number, table, buffer);
         }
         long[] starts = next.clone();
-        if (table.layout().hasBatches()) {
-            next[content.partition(0)] += BatchRows.recordCount(content.rows());
-        } else if (content.partitions() == null) {
-            next[0] += content.rows().size();
+        if (content.partitions() == null || content.rows().size() == 1) {
+            next[content.partition(0)] += table.layout().recordCount(content.rows());
         } else {
             for (int row = 0; row < content.rows().size(); row++) {
                 next[content.partition(row)]++;

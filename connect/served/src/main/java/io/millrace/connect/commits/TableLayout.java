@@ -113,6 +113,11 @@ public final class TableLayout {
         return equals(BATCHES);
     }
 
+    /** How many offsets some of its rows take. */
+    int recordCount(Batch rows) {
+        return hasBatches() ? BatchRows.recordCount(rows) : rows.size();
+    }
+
     /** Whether its rows are those of a table. */
     boolean hasColumns() {
         return !hasRecords() && !hasBatches();
