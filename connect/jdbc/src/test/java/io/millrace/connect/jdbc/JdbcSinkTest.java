@@ -66,8 +66,12 @@ class JdbcSinkTest {
             Await.until("some rows are there", () -> count(database, "once") > 0);
             database.restart();
             long before = count(database, "once");
-            Await.until("more are", () -> count(database, "once") > before);
-            assertThat(pipeline.state()).isNotEqualTo(NativePipeline.State.FAILED);
+            Await.until(
+                    "more are",
+                    () -> pipeline.state() == NativePipeline.State.FAILED || count(database, "once") > before);
+            if (pipeline.state() == NativePipeline.State.FAILED) {
+                pipeline.await(); // throws the cause
+            }
         }
         AtomicInteger committed = new AtomicInteger();
         Steps.watch(step -> committed.addAndGet(step.equals("transaction committed") ? 1 : 0));
