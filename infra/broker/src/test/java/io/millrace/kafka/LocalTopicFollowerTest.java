@@ -32,6 +32,13 @@ class LocalTopicFollowerTest extends TopicFollowerTest {
     }
 
     @Test
+    void hasNoProblemWhileNoneOfItsTopicsExists() throws Exception {
+        follower.current(List.of(follow("missing"))).get();
+        awaitSleep();
+        assertThat(follower.problem()).isNull();
+    }
+
+    @Test
     void noticesARecreatedTopicWhileItSleeps() throws Exception {
         String topic = broker.newTopic();
         broker.write(topic, "a=1", "b=1");

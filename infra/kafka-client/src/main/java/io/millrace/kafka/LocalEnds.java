@@ -20,20 +20,28 @@ final class LocalEnds implements AutoCloseable {
     /** The consumer has to learn from its fetches that a topic was deleted or recreated. */
     private static final long FETCH_AFTER_LOSS_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private final LocalLog log;
+    private final String address;
     private final Semaphore changes = new Semaphore(0);
     private final Map<TopicPartition, LocalLog.Partition> opened = new HashMap<>();
     private long fetchUntilNanos = System.nanoTime();
 
-    LocalEnds(LocalLog log) {
-        this.log = log;
+    LocalEnds(String address) {
+        this.address = address;
     }
 
+    /** Whether the broker runs in this process. */
+    boolean isThere() {
+        return LocalLog.at(address).isPresent();
+    }
+
+    /** False if the broker has to be asked. */
     boolean lacks(String topic) {
-        return log.partitionCount(topic) == 0;
+        return LocalLog.at(address)
+                .filter(log -> log.partitionCount(topic) == 0)
+                .isPresent();
     }
 
-    /** Whether a fetch would return nothing. */
+    /** Whether a fetch is known to return nothing. */
     boolean areReached(Consumer<?, ?> consumer) {
         changes.drainPermits();
         Set<TopicPartition> assigned = consumer.assignment();
@@ -47,7 +55,8 @@ final class LocalEnds implements AutoCloseable {
                 fetchUntilNanos = System.nanoTime() + FETCH_AFTER_LOSS_NANOS;
             }
         }
-        if (System.nanoTime() - fetchUntilNanos < 0) {
+        LocalLog log = LocalLog.at(address).orElse(null);
+        if (log == null || System.nanoTime() - fetchUntilNanos < 0) {
             return false;
         }
         Set<TopicPartition> paused = consumer.paused();
@@ -77,5 +86,6 @@ final class LocalEnds implements AutoCloseable {
     @Override
     public void close() {
         opened.values().forEach(LocalLog.Partition::close);
+        opened.clear();
     }
 }

@@ -111,6 +111,7 @@ public final class TopicFollower implements AutoCloseable {
     private final Liveness.Watch liveness = new Liveness.Watch("follows the topics of tables and schemas");
     private final String address;
     private final Supplier<Consumer<byte[], byte[]>> consumers;
+    private final LocalEnds local;
     private final Thread thread;
     private final FollowerLag lag = new FollowerLag(System::nanoTime);
     private final FollowerOutage outage = new FollowerOutage(System::nanoTime);
@@ -119,9 +120,6 @@ public final class TopicFollower implements AutoCloseable {
     private final Queue<String> unfollowed = new ConcurrentLinkedQueue<>();
     private volatile @Nullable Consumer<byte[], byte[]> consumer;
     private volatile @Nullable MetadataListener metadataListener;
-
-    /** Null unless the broker is in this process. */
-    private volatile @Nullable LocalEnds local;
 
     private volatile boolean topicsChanged;
     private volatile boolean isPolling;
@@ -147,6 +145,7 @@ public final class TopicFollower implements AutoCloseable {
     public TopicFollower(String threadName, String address, Supplier<Consumer<byte[], byte[]>> consumers) {
         this.address = address;
         this.consumers = consumers;
+        this.local = new LocalEnds(address);
         this.thread = Threads.daemon(threadName, liveness.vital(this::run));
     }
 
@@ -239,7 +238,7 @@ public final class TopicFollower implements AutoCloseable {
 
     /** Ends a poll. Other requests are not interrupted: they wait behind a poll on the broker's side, and would never be answered. */
     private void wake() {
-        Optional.ofNullable(local).ifPresent(LocalEnds::wake);
+        local.wake();
         Consumer<byte[], byte[]> current = consumer;
         if (current != null && isPolling) {
             current.wakeup();
@@ -251,8 +250,7 @@ public final class TopicFollower implements AutoCloseable {
         while (!closed) {
             try {
                 Consumer<byte[], byte[]> opened = consumers.get();
-                try (LocalEnds ends = LocalLog.at(address).map(LocalEnds::new).orElse(null)) {
-                    local = ends;
+                try (local) {
                     consumer = opened;
                     connectionCount = null;
                     partitions.clear();
@@ -266,7 +264,7 @@ public final class TopicFollower implements AutoCloseable {
                         failures = 0;
                     }
                 } finally {
-                    local = null;
+
                     consumer = null;
                     Thread.interrupted(); // close() interrupts; the consumer must still be able to close
                     opened.close(CloseOptions.timeout(CLOSE_TIMEOUT));
@@ -310,10 +308,11 @@ public final class TopicFollower implements AutoCloseable {
             }
             if (sleepsWithoutFetch(from)) {
                 return;
-            } else if (from.assignment().isEmpty()) {
+            }
+            nextFetchNanos = System.nanoTime() + IDLE_FETCH_NANOS;
+            if (from.assignment().isEmpty()) {
                 pause(50);
             } else {
-                nextFetchNanos = System.nanoTime() + IDLE_FETCH_NANOS;
                 deliver(from, paused);
             }
             lag.update(from);
@@ -332,32 +331,32 @@ public final class TopicFollower implements AutoCloseable {
 
     /** If the embedded broker has nothing new, it waits until it has, or until something else is due. */
     private boolean sleepsWithoutFetch(Consumer<byte[], byte[]> from) {
-        LocalEnds ends = local;
-        if (ends == null
-                || !waiting.isEmpty()
+        if (!waiting.isEmpty()
                 || problem() != null
                 || System.nanoTime() - nextFetchNanos >= 0
-                || !ends.areReached(from)) {
+                || !local.areReached(from)) {
             return false;
         }
         boolean isDue = !asked.isEmpty() || topicsChanged || closed;
         while (!isDue) {
-            isDue = ends.await(POLL)
+            isDue = local.await(POLL)
                     || !from.paused().isEmpty()
                     || System.nanoTime() - nextBeginningsNanos >= 0
-                    || hasNewTopic(ends);
+                    || hasNewTopic();
         }
         return true;
     }
 
-    private boolean hasNewTopic(LocalEnds ends) {
+    private boolean hasNewTopic() {
         return partitions.size() != sinks.size()
-                && sinks.keySet().stream().anyMatch(topic -> !partitions.containsKey(topic) && !ends.lacks(topic));
+                && sinks.keySet().stream().anyMatch(topic -> !partitions.containsKey(topic) && !local.lacks(topic));
     }
 
     /** A poll returns empty whether there is nothing to read or nobody to read from; the client's metrics tell. */
     private boolean connected(Consumer<byte[], byte[]> from) {
-        if (connectionCount == null) {
+        if (from.assignment().isEmpty() && local.isThere()) {
+            return true; // it has had nothing to ask
+        } else if (connectionCount == null) {
             connectionCount = from.metrics().values().stream()
                     .filter(metric -> metric.metricName().name().equals("connection-count")
                             && metric.metricName().group().equals("consumer-metrics"))
@@ -491,8 +490,7 @@ public final class TopicFollower implements AutoCloseable {
     }
 
     private boolean findPartitions(Consumer<byte[], byte[]> from, String topic) {
-        LocalEnds ends = local;
-        List<PartitionInfo> found = ends != null && ends.lacks(topic) ? null : from.partitionsFor(topic);
+        List<PartitionInfo> found = local.lacks(topic) ? null : from.partitionsFor(topic);
         if (found == null || found.isEmpty()) {
             return false;
         }
