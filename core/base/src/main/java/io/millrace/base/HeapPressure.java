@@ -20,12 +20,15 @@ final class HeapPressure {
     private static final double FULL = 0.9;
     private static final double COLLECTING = 0.8;
 
-    private static final List<GarbageCollectorMXBean> COLLECTORS = ManagementFactory.getGarbageCollectorMXBeans();
+    /** Looked up at the first check, which short commands never make. */
+    private static final class Beans {
+        static final List<GarbageCollectorMXBean> COLLECTORS = ManagementFactory.getGarbageCollectorMXBeans();
 
-    /** Of the heap's pools, only the old generation supports a usage threshold. */
-    private static final List<MemoryPoolMXBean> OLD_POOLS = ManagementFactory.getMemoryPoolMXBeans().stream()
-            .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
-            .toList();
+        /** Of the heap's pools, only the old generation supports a usage threshold. */
+        static final List<MemoryPoolMXBean> OLD_POOLS = ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
+                .toList();
+    }
 
     private boolean wasFull;
     private long sinceMillis;
@@ -57,13 +60,13 @@ final class HeapPressure {
     }
 
     private static long collectingMillis() {
-        return COLLECTORS.stream()
+        return Beans.COLLECTORS.stream()
                 .mapToLong(GarbageCollectorMXBean::getCollectionTime)
                 .sum();
     }
 
     private static boolean isFull() {
-        for (MemoryPoolMXBean pool : OLD_POOLS) {
+        for (MemoryPoolMXBean pool : Beans.OLD_POOLS) {
             MemoryUsage usage = pool.getCollectionUsage();
             if (usage != null && usage.getMax() > 0 && usage.getUsed() >= FULL * usage.getMax()) {
                 return true;

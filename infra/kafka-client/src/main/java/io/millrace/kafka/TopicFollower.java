@@ -120,7 +120,6 @@ public final class TopicFollower implements AutoCloseable {
     private final Queue<String> unfollowed = new ConcurrentLinkedQueue<>();
     private volatile @Nullable Consumer<byte[], byte[]> consumer;
     private volatile @Nullable MetadataListener metadataListener;
-
     private volatile boolean topicsChanged;
     private volatile boolean isPolling;
     private volatile boolean closed;
@@ -264,7 +263,6 @@ public final class TopicFollower implements AutoCloseable {
                         failures = 0;
                     }
                 } finally {
-
                     consumer = null;
                     Thread.interrupted(); // close() interrupts; the consumer must still be able to close
                     opened.close(CloseOptions.timeout(CLOSE_TIMEOUT));

@@ -69,7 +69,6 @@ final class DatabaseStream implements AutoCloseable {
     private long writersDueNanos = System.nanoTime();
     private long clockDueNanos = System.nanoTime();
     private long pingDueNanos = System.nanoTime();
-
     private long lagDueNanos = System.nanoTime();
     private @Nullable Clock clock;
 
