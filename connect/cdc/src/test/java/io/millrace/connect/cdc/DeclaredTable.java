@@ -15,6 +15,7 @@ import io.millrace.dataflow.SplitOutput;
 import io.millrace.dataflow.TableDefinition;
 import io.millrace.dataflow.TransactionLog;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.PostgresServer;
 import io.millrace.verify.Differences;
 import io.millrace.verify.RowPace;
 import java.time.LocalDate;
@@ -227,5 +228,20 @@ final class DeclaredTable implements SplitOutput, AutoCloseable {
     public void close() {
         threads.forEach(Thread::interrupt);
         source.close();
+    }
+
+    /** The options that lead to a server; the caller may add more. */
+    static Map<String, String> optionsOf(PostgresServer postgres) {
+        return new HashMap<>(Map.of(
+                "hostname",
+                "127.0.0.1",
+                "port",
+                Integer.toString(postgres.port()),
+                "username",
+                PostgresServer.USER,
+                "password",
+                "any",
+                "database-name",
+                "postgres"));
     }
 }

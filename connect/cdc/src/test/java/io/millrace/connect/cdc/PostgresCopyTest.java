@@ -17,7 +17,6 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
@@ -151,19 +150,9 @@ class PostgresCopyTest {
     }
 
     private static Map<String, String> options(String table) {
-        return new HashMap<>(Map.of(
-                "hostname",
-                "127.0.0.1",
-                "port",
-                Integer.toString(postgres.port()),
-                "username",
-                PostgresServer.USER,
-                "password",
-                "any",
-                "database-name",
-                "postgres",
-                "table-name",
-                table));
+        Map<String, String> options = DeclaredTable.optionsOf(postgres);
+        options.put("table-name", table);
+        return options;
     }
 
     @ParameterizedTest

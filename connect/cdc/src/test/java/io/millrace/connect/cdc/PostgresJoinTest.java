@@ -12,7 +12,6 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -106,12 +105,8 @@ class PostgresJoinTest {
     }
 
     private DeclaredTable declare(EmbeddedBroker broker, String table) throws Exception {
-        Map<String, String> options = Map.of(
-                "hostname", "127.0.0.1",
-                "port", Integer.toString(postgres.port()),
-                "username", PostgresServer.USER,
-                "password", "any",
-                "database-name", "postgres");
-        return new DeclaredTable(new PostgresConnector(), broker.bootstrapServers(), table, "id INT", options);
+
+        return new DeclaredTable(
+                new PostgresConnector(), broker.bootstrapServers(), table, "id INT", DeclaredTable.optionsOf(postgres));
     }
 }

@@ -24,19 +24,8 @@ class WalReaderTest {
             postgres.execute("ALTER SYSTEM SET ssl = on");
             postgres.restartCleanly();
             postgres.execute("CREATE TABLE t (id INT PRIMARY KEY, note TEXT); INSERT INTO t VALUES (0, 'copied')");
-            Map<String, String> options = Map.of(
-                    "hostname",
-                    "127.0.0.1",
-                    "port",
-                    Integer.toString(postgres.port()),
-                    "username",
-                    PostgresServer.USER,
-                    "password",
-                    "any",
-                    "database-name",
-                    "postgres",
-                    "debezium.database.sslmode",
-                    "require");
+            Map<String, String> options = DeclaredTable.optionsOf(postgres);
+            options.put("debezium.database.sslmode", "require");
             try (DeclaredTable table = new DeclaredTable(
                     new PostgresConnector(), broker.bootstrapServers(), "t", "id INT, note STRING", options)) {
                 table.await("0, copied");
