@@ -94,10 +94,7 @@ class SharedTablesTest {
         awaitOneCopy();
 
         postgres.execute("UPDATE shops SET region = region + 1 WHERE id % 2 = 0; DELETE FROM orders WHERE shop < 7");
-        server.close();
-        postgres.execute("DELETE FROM shops WHERE id = 50; UPDATE orders SET shop = 95 WHERE id % 101 = 0");
-        server = new Server(folder, server.brokerPort());
-        awaitViews();
+        restartAround("DELETE FROM shops WHERE id = 50; UPDATE orders SET shop = 95 WHERE id % 101 = 0");
         awaitOneCopy();
         assertThat(server.log()).doesNotContain("error:", "from scratch");
     }
@@ -117,10 +114,7 @@ class SharedTablesTest {
         awaitViews();
         postgres.execute("UPDATE orders SET rating = 30 WHERE id <= 10");
         awaitViews();
-        server.close();
-        postgres.execute("UPDATE orders SET shop = shop + 1 WHERE id <= 10");
-        server = new Server(folder, server.brokerPort());
-        awaitViews();
+        restartAround("UPDATE orders SET shop = shop + 1 WHERE id <= 10");
         assertThat(server.log()).doesNotContain("error:", "from scratch");
     }
 
@@ -138,11 +132,16 @@ class SharedTablesTest {
         awaitViews();
         postgres.execute("UPDATE visits SET shop = shop + 1 WHERE id % 2 = 0; DELETE FROM visits WHERE id % 9 = 0");
         awaitViews();
+        restartAround("UPDATE visits SET shop = 0 WHERE id % 5 = 0");
+        assertThat(server.log()).doesNotContain("error:", "from scratch");
+    }
+
+    /** Kills the server, changes the database meanwhile, and waits until the views have that. */
+    private void restartAround(String change) throws Exception {
         server.close();
-        postgres.execute("UPDATE visits SET shop = 0 WHERE id % 5 = 0");
+        postgres.execute(change);
         server = new Server(folder, server.brokerPort());
         awaitViews();
-        assertThat(server.log()).doesNotContain("error:", "from scratch");
     }
 
     private long epochs(String view) throws Exception {
@@ -150,12 +149,15 @@ class SharedTablesTest {
     }
 
     @Test
-    void allCpuTimeHasAPart() throws Exception {
+    void allCpuTimeHasAPartAndAQuietStreamTakesLittle() throws Exception {
         Await.until("each part has worked", () -> {
             Map<String, Double> seconds = cpuSeconds();
             return Stream.of("pipelines", "feeds", "shared_tables", "broker", "control", "jvm")
                     .allMatch(part -> seconds.getOrDefault(part, 0.0) > 0);
         });
+        double before = cpuSeconds().get("feeds");
+        Thread.sleep(5_000);
+        assertThat(cpuSeconds().get("feeds") - before).isLessThan(0.25);
     }
 
     private Map<String, Double> cpuSeconds() throws Exception {
