@@ -88,7 +88,7 @@ final class PostgresCatalog implements Catalog {
     private @Nullable Publication publication;
     private String version = "";
 
-    /** They hold for as long as the {@link PostgresVersion} does. */
+    /** They hold for as long as the {@link PostgresCatalogVersion} does. */
     private final Map<Selection, Inspection> inspections = new HashMap<>();
 
     /** By name, as of their last inspection. */
@@ -180,7 +180,7 @@ final class PostgresCatalog implements Catalog {
     public List<Finding> refresh() throws SQLException {
         List<Finding> findings = new ArrayList<>(checkSettings());
         findings.addAll(slot().inspect(server.number("max_slots")));
-        String now = PostgresVersion.read(connection);
+        String now = PostgresCatalogVersion.read(connection);
         if (!now.equals(version)) {
             inspections.clear();
             relations = connection.rows(PostgresTables.RELATIONS);

@@ -207,7 +207,7 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
 
     @Override
     public Optional<String> version() throws SQLException {
-        return Optional.of(PostgresVersion.read(connection));
+        return Optional.of(PostgresCatalogVersion.read(connection));
     }
 
     /** By PostgreSQL's name. */

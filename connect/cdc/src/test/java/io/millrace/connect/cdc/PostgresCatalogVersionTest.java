@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("programs")
-class PostgresVersionTest {
+class PostgresCatalogVersionTest {
     private static final String CHANGES = """
         CREATE SCHEMA s
         CREATE TABLE s.u (id int)
@@ -67,6 +67,6 @@ class PostgresVersionTest {
 
     /** Without the part that follows the clock. */
     private static String ofCatalogs(CatalogConnection connection) throws Exception {
-        return PostgresVersion.read(connection).split(" ", 2)[1];
+        return PostgresCatalogVersion.read(connection).split(" ", 2)[1];
     }
 }

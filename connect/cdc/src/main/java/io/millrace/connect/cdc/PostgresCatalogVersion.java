@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Tells by one query whether the definitions, rights or settings in a PostgreSQL database may have changed. */
-final class PostgresVersion {
+final class PostgresCatalogVersion {
     /** Those that Millrace reads, also through functions. Any other object has a row in {@code pg_depend}. */
     private static final List<String> CATALOGS = List.of(
             "pg_attrdef",
@@ -43,7 +43,7 @@ final class PostgresVersion {
                     "SELECT concat_ws(' ', floor(extract(epoch FROM now()) / 300), pg_conf_load_time(), (SELECT sum(hashtext(r::text)) FROM pg_roles r), ",
                     ") AS version"));
 
-    private PostgresVersion() {}
+    private PostgresCatalogVersion() {}
 
     /** What is read after this call is at least as new. */
     static String read(CatalogConnection connection) throws SQLException {
