@@ -54,8 +54,8 @@ class DeployedSharedTablesTest {
                 views.change();
                 views.awaitAll(up);
                 assertThat(up.command("logs"))
-                        .contains("totals is computed again from the topics")
-                        .doesNotContain("from scratch", "above is computed again");
+                        .contains("totals is computed again from the topics", "above is computed again from the topics")
+                        .doesNotContain("from scratch");
             }
         }
     }

@@ -58,7 +58,6 @@ class SharedTableStateTest {
             SharedViews views = new SharedViews(postgres);
             views.writeTo(folder);
             Set<String> sharing = new TreeSet<>(views.names());
-            sharing.remove("above");
             try (RunningFolder up = start(views, brokers)) {
                 views.awaitAll(up);
                 views.change();
@@ -191,7 +190,7 @@ class SharedTableStateTest {
                 views.change();
                 views.awaitAll(up);
                 assertThat(up.command("logs"))
-                        .contains("above resumes")
+                        .contains("above is computed again from the topics")
                         .doesNotContain("from scratch", "error", "decision");
             }
         }

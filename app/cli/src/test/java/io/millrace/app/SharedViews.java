@@ -17,7 +17,7 @@ import java.util.TreeMap;
 
 /** Views that share the tables of a database, which changes at random and gives the expected rows. */
 final class SharedViews {
-    /** By name. Only {@code above} reads a view, and so shares nothing. */
+    /** By name. Only {@code above} reads a view. */
     private static final Map<String, String> QUERIES = new TreeMap<>(Map.of(
             "totals",
             "SELECT r.name, count(*) AS n, sum(o.cents) AS cents FROM orders o JOIN customers c ON c.id = o.customer"

@@ -3,7 +3,7 @@ package io.millrace.dataflow;
 import io.millrace.data.Batch;
 import io.millrace.data.FailedRow;
 import io.millrace.state.ColdState;
-import io.millrace.table.TableCursor;
+import io.millrace.table.PartitionCursors;
 import java.util.BitSet;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -63,8 +63,13 @@ public interface OperatorContext {
     }
 
     /** The rows of the shared table that a scan reads, by the id of its plan node. */
-    default TableCursor table(int scan) {
+    default PartitionCursors table(int scan) {
         throw new IllegalStateException("no table is shared here");
+    }
+
+    /** The split that this instance belongs to; empty behind an exchange. */
+    default String split() {
+        return "";
     }
 
     /** Where this instance keeps what it has evicted. */

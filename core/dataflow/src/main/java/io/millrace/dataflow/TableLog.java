@@ -8,15 +8,13 @@ import java.util.Map;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
 
-/** The log of a keyed table, in one split, from which a shared copy of the table is made. It outlives the source that has given it. */
+/** The log of a keyed table, from which a shared copy of the table is made. It outlives the source that has given it. */
 public interface TableLog {
-    /** Equal for logs that have the same events, and decode a column of the same name and type alike. */
+    /** Equal for logs that have the same splits and events, and decode a column of the same name and type alike. */
     Object identity();
 
-    /** See {@link Source#logId}. */
-    String logId();
-
-    String split();
+    /** By split, its {@link Source#logId}. No key is in two splits. */
+    Map<String, String> logIds();
 
     /** All columns that the table declares. */
     RowType type();
@@ -32,12 +30,12 @@ public interface TableLog {
 
     /** The dead letter of an event for a reader of some columns; null if none of them has failed. From any thread. */
     @Nullable
-    DeadLetter deadLetter(TableEvents.Failure failure, BitSet columns);
+    DeadLetter deadLetter(String split, TableEvents.Failure failure, BitSet columns);
 
     /** Takes the place of a source's readers, and answers for them as {@link Source} describes. */
     interface Reading {
-        /** The only reader of the log's split. */
-        SourceReader start(TableLog log, Map<String, Long> positions);
+        /** A reader for each split of the log. */
+        List<SourceReader> start(TableLog log, Map<String, Long> positions);
 
         InitialRead initialRead();
 

@@ -34,7 +34,7 @@ final class HashHeads {
         this.buckets = new Pages(file);
     }
 
-    /** Equal values have equal hashes, if their columns have the same physical type. That of a null has no meaning. */
+    /** Equal values have equal hashes, if their columns have the same physical type. So have nulls, which the key of a view may contain. */
     static int[] hashes(Column[] keys, int count) {
         int[] hashes = new int[count];
         for (int i = 0; i < keys.length; i++) {
@@ -49,7 +49,7 @@ final class HashHeads {
     private static void add(Column key, int[] hashes) {
         if (key instanceof LongColumn longs) {
             for (int row = 0; row < hashes.length; row++) {
-                long value = longs.get(row);
+                long value = longs.isNull(row) ? 0 : longs.get(row);
                 hashes[row] += (int) value + (int) (((value >>> Integer.SIZE) * MULTIPLIER) >>> Integer.SIZE);
             }
             return;
@@ -58,8 +58,9 @@ final class HashHeads {
         if (!(key instanceof IntColumn)) {
             Hashing.hash(Batch.of(hashes.length, key), new int[] {0}, values);
         }
+        boolean[] nulls = key.nulls();
         for (int row = 0; row < hashes.length; row++) {
-            hashes[row] += values[row];
+            hashes[row] += nulls != null && nulls[row] ? 0 : values[row];
         }
     }
 

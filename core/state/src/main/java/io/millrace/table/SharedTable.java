@@ -5,6 +5,7 @@ import io.millrace.data.Limits;
 import io.millrace.data.MillraceException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -34,6 +35,7 @@ public final class SharedTable implements AutoCloseable {
     private final Runnable onWork;
     private final int minGarbageRows;
     private final Defects defects = new Defects();
+    private final WideColumns wideColumns;
     private volatile long end;
 
     // Guarded by this.
@@ -67,11 +69,17 @@ public final class SharedTable implements AutoCloseable {
         this.directory = directory;
         this.onWork = onWork;
         this.minGarbageRows = minGarbageRows;
+        this.wideColumns = new WideColumns(type, key);
         this.current = new Generation(type, key, defects, directory);
     }
 
     public RowType type() {
         return type;
+    }
+
+    /** See {@link WideColumns#tryKeep}. */
+    boolean keepColumns(BitSet columns) {
+        return wideColumns.tryKeep(columns);
     }
 
     Defects defects() {
@@ -85,7 +93,13 @@ public final class SharedTable implements AutoCloseable {
 
     /** For the writer. */
     public void append(TableChange change) {
-        written().append(change);
+        written()
+                .append(new TableChange(
+                        wideColumns.trim(change.rows()),
+                        change.offsets(),
+                        change.fingerprints(),
+                        change.defect(),
+                        change.failure()));
     }
 
     /** For the writer, after it has appended the events before an offset. */

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 public final class TableCursor {
     private static final int VERSION = 1;
 
+    /** The same bytes, of a cursor that was {@linkplain #move moved} and has not been verified since. */
+    private static final int MOVED_VERSION = 2;
+
     private final RowType type;
     private final BitSet needed;
     private final Set<IndexKey> indexes = ConcurrentHashMap.newKeySet();
@@ -36,6 +40,7 @@ public final class TableCursor {
     /** Empty until it is first attached. */
     private String logId = "";
 
+    private boolean isMoved;
     private long base;
     private long position;
     private RowSum sum = RowSum.EMPTY;
@@ -61,13 +66,15 @@ public final class TableCursor {
 
     /** Whether it has read nothing but this log. */
     public boolean belongsTo(String otherLogId) {
-        return position == 0 || logId.equals(otherLogId);
+        return position == 0 || isMoved || logId.equals(otherLogId);
     }
 
     /** False if the table lacks a column, or the versions at the cursor's position. */
     public synchronized boolean tryAttach(SharedTable table, String tableLogId) {
         TableColumns columns = TableColumns.of(table, type, needed);
-        long earliest = columns == null ? -1 : table.hold(this, position == 0 ? -1 : Math.max(base, position));
+        long earliest = columns == null || !table.keepColumns(columns.needed())
+                ? -1
+                : table.hold(this, position == 0 ? -1 : Math.max(base, position));
         if (columns == null || earliest < 0) {
             return false;
         }
@@ -115,9 +122,14 @@ public final class TableCursor {
 
     /** Whether the table has the rows that the cursor had at its position. Until that is known, no epoch may run. */
     public boolean verify() {
-        isVerified = isVerified
-                || locked(log -> RowSum.EMPTY.after(log, 0, log.rowAt(position), log.rowAt(requiredEnd())))
-                        .equals(sum);
+        if (!isVerified) {
+            RowSum found = locked(log -> RowSum.EMPTY.after(log, 0, log.rowAt(position), log.rowAt(requiredEnd())));
+            if (isMoved && found.rows() == sum.rows()) {
+                sum = found;
+                isMoved = false;
+            }
+            isVerified = found.equals(sum);
+        }
         return isVerified;
     }
 
@@ -229,21 +241,27 @@ public final class TableCursor {
         if (rows(moment) == 0) {
             return;
         }
-        Attachment own = attached();
-        try (Generation generation = index == null ? own.table.pin() : own.table.pin(index, checkCanceled)) {
-            new TableSearch(
-                            generation.log,
-                            index == null ? null : generation.index(index),
-                            own.columns,
-                            probes,
-                            rejected)
-                    .run(moment == Moment.BEFORE ? positionBefore : position, base, wanted, receiver);
+        try (TableSearch search = search(index, probes, moment, rejected, checkCanceled)) {
+            search.run(wanted, receiver);
         }
+    }
+
+    TableSearch search(
+            @Nullable IndexKey index, Probes probes, Moment moment, RejectedRows rejected, Runnable checkCanceled) {
+        Attachment own = attached();
+        TableSearch search = new TableSearch(
+                index == null ? own.table.pin() : own.table.pin(index, checkCanceled),
+                index,
+                own.columns,
+                probes,
+                rejected);
+        search.begin(moment == Moment.BEFORE ? positionBefore : position, base);
+        return search;
     }
 
     /** Bytes: the version, the id of the log (UTF), and the base, position, number of rows and checksum (longs). */
     public void snapshot(DataOutput out) throws IOException {
-        out.writeByte(VERSION);
+        out.writeByte(isMoved ? MOVED_VERSION : VERSION);
         out.writeUTF(logId);
         out.writeLong(base);
         out.writeLong(position);
@@ -255,12 +273,26 @@ public final class TableCursor {
     /** Called before it is attached. */
     public void restore(DataInput in) throws IOException {
         int version = in.readUnsignedByte();
-        if (version != VERSION) {
-            throw new IOException("a table's position of version " + version + "; this program reads " + VERSION);
+        if (version != VERSION && version != MOVED_VERSION) {
+            throw new IOException(
+                    "a table's position of version " + version + "; this program reads up to " + MOVED_VERSION);
         }
+        isMoved = version == MOVED_VERSION;
         logId = in.readUTF();
         base = in.readLong();
         position = in.readLong();
         sum = new RowSum(in.readLong(), in.readLong());
+    }
+
+    /**
+     * Lets a restored cursor continue in a copy of its log, whose events have other checksums. The number of rows verifies it there:
+     * compaction can take rows away from a position, but cannot add or change one.
+     *
+     * @param positions gives the position in the copy for one in the old log
+     */
+    public void move(LongUnaryOperator positions) {
+        isMoved = true;
+        base = positions.applyAsLong(base);
+        position = positions.applyAsLong(position);
     }
 }

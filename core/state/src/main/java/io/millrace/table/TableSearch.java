@@ -9,9 +9,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One search for some keys in a table as of an offset. It finds rows by their hashes, so the caller has to compare the keys. */
-final class TableSearch {
+final class TableSearch implements AutoCloseable {
     private static final int GROWTH = 8;
 
+    private final Generation generation;
     private final RowLog log;
 
     /** Null for the primary key. */
@@ -31,17 +32,23 @@ final class TableSearch {
     private int end;
     private boolean[] isVisible = {};
 
-    TableSearch(RowLog log, @Nullable TableIndex index, TableColumns columns, Probes probes, RejectedRows rejected) {
-        this.log = log;
-        this.index = index;
+    /** @param generation it is closed with the search */
+    TableSearch(
+            Generation generation,
+            @Nullable IndexKey index,
+            TableColumns columns,
+            Probes probes,
+            RejectedRows rejected) {
+        this.generation = generation;
+        this.log = generation.log;
+        this.index = index == null ? null : generation.index(index);
         this.columns = columns;
         this.probes = probes;
         this.rejected = rejected;
         this.skipped = rejected.of(log);
     }
 
-    /** The receiver is called without the lock of the log. */
-    void run(long offset, long base, BitSet wanted, Consumer<Matches> receiver) {
+    void begin(long offset, long base) {
         log.lock.readLock().lock();
         try {
             end = log.rowAt(offset);
@@ -51,6 +58,10 @@ final class TableSearch {
         } finally {
             log.lock.readLock().unlock();
         }
+    }
+
+    /** The receiver is called without the lock of the log. */
+    void run(BitSet wanted, Consumer<Matches> receiver) {
         boolean[] satisfied = probes.satisfied();
         if (satisfied == null) {
             for (int probe = 0; probe < entries.length; ) {
@@ -141,10 +152,26 @@ final class TableSearch {
         int[] matched = new int[to - from];
         RowNumbers distinct = distinct(rows.array(), from, matched);
         rejected.offer(distinct);
+        return new Matches(
+                gather(distinct, wanted), Arrays.copyOfRange(probesOfRows.array(), from, to), matched, to - from);
+    }
+
+    /** Adds all rows of a probe. */
+    void addRows(int probe, RowNumbers rows) {
+        if (entries[probe] != RowLog.NONE) {
+            log.lock.readLock().lock();
+            try {
+                addVersions(probe, Integer.MAX_VALUE, rows);
+            } finally {
+                log.lock.readLock().unlock();
+            }
+        }
+    }
+
+    Batch gather(RowNumbers rows, BitSet wanted) {
         log.lock.readLock().lock();
         try {
-            Batch found = Batch.of(distinct.count(), columns.gather(log, distinct, wanted));
-            return new Matches(found, Arrays.copyOfRange(probesOfRows.array(), from, to), matched, to - from);
+            return Batch.of(rows.count(), columns.gather(log, rows, wanted));
         } finally {
             log.lock.readLock().unlock();
         }
@@ -168,5 +195,10 @@ final class TableSearch {
             positions[i] = buckets[bucket] - 1;
         }
         return distinct;
+    }
+
+    @Override
+    public void close() {
+        generation.close();
     }
 }

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.apache.flink.table.data.StringData;
 import org.apache.flink.table.types.logical.BigIntType;
 import org.apache.flink.table.types.logical.IntType;
@@ -267,6 +268,52 @@ class SharedTableTest {
             table.advanceTo(2);
             assertThat(narrow.cursor.read(1, 2, false).rows()).isNull();
             assertThat(wide.cursor.read(1, 2, false).rowOffsets()).containsExactly(1);
+        }
+    }
+
+    @Test
+    void nullIsOneKeyWhateverItsColumnHoldsThere() {
+        RowType type = RowType.of(new BigIntType(), new IntType());
+        BitSet all = BitSet.valueOf(new long[] {0b11});
+        try (SharedTable table = new SharedTable(type, new int[] {0, 1}, folder, () -> {})) {
+            boolean[] nulls = {true, true};
+            Batch rows =
+                    Batch.of(2, new LongColumn(new long[] {1, 2}, nulls, 2), new IntColumn(new int[] {3, 5}, nulls, 2));
+            table.append(new TableChange(rows, new long[] {0, 1}, new long[] {0, 1}, TableChange.Defect.NONE, null));
+            table.advanceTo(2);
+            TableCursor cursor = new TableCursor(type, all);
+            assertThat(cursor.tryAttach(table, "log")).isTrue();
+            cursor.advanceTo(2);
+
+            assertThat(cursor.rows(TableCursor.Moment.AFTER)).isEqualTo(1);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, false, true", "2000, false, false", "2000, true, true"})
+    void longValuesAreStoredOnlyForAReader(int length, boolean isRead, boolean isStored) {
+        int count = 10_000;
+        try (SharedTable table = new SharedTable(TYPE, new int[] {0}, folder, () -> {})) {
+            Reader first = new Reader(table, isRead);
+            for (int id = 0; id < count; id += 100) {
+                BatchBuilder rows = new BatchBuilder(TYPE);
+                long[] offsets = LongStream.range(id, id + 100).toArray();
+                for (long offset : offsets) {
+                    log.add(new Event(offset, offset, false, 1, "x".repeat(length)));
+                    rows.column(0).appendInternal(offset);
+                    rows.column(1).appendInternal(1);
+                    rows.column(2).appendInternal(StringData.fromString("x".repeat(length)));
+                    rows.endRow(Batch.UPDATE_AFTER);
+                }
+                table.append(new TableChange(rows.build(), offsets, offsets, TableChange.Defect.NONE, null));
+            }
+            table.advanceTo(count);
+            while (table.maintain()) {}
+            first.epoch(count);
+
+            assertThat(new TableCursor(TYPE, BitSet.valueOf(new long[] {0b111})).tryAttach(table, "log"))
+                    .isEqualTo(isStored);
+            assertThat(table.diskBytes() > (long) count * length).isEqualTo(isStored);
         }
     }
 }

@@ -21,13 +21,16 @@ import org.apache.flink.table.types.logical.RowType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cursor's state as 81dc30826 writes it. */
+/** A cursor's state as 81dc30826 writes it, and after a move. */
 class StoredCursorTest {
     private static final RowType TYPE = RowType.of(new BigIntType(false), new BigIntType());
 
     /** Version 1, the log {@code log}, base 0, position 5, 2 rows, and the sum of the fingerprints of the events at 2 and 3. */
     private static final String SAMPLE =
             "01" + "00036c6f67" + "0000000000000000" + "0000000000000005" + "0000000000000002" + "0000000000001100";
+
+    /** The same in version 2, which says that the log is a copy. */
+    private static final String MOVED = "02" + SAMPLE.substring(2);
 
     @TempDir
     private Path directory;
@@ -47,9 +50,7 @@ class StoredCursorTest {
                 }
             });
             assertThat(rows).containsExactly("3=30", "1=11");
-            ByteArrayOutputStream written = new ByteArrayOutputStream();
-            cursor.snapshot(new DataOutputStream(written));
-            assertThat(HexFormat.of().formatHex(written.toByteArray())).isEqualTo(SAMPLE);
+            assertThat(snapshot(cursor)).isEqualTo(SAMPLE);
         }
     }
 
@@ -63,8 +64,40 @@ class StoredCursorTest {
     }
 
     @Test
+    void inACopyOfItsLogItTakesTheNewChecksum() throws IOException {
+        TableCursor moved = restored(SAMPLE);
+        moved.move(position -> position);
+        assertThat(snapshot(moved)).isEqualTo(MOVED);
+
+        TableCursor cursor = restored(MOVED);
+        try (SharedTable table = table(0x2000)) {
+            assertThat(cursor.belongsTo("new")).isTrue();
+            assertThat(cursor.tryAttach(table, "new")).isTrue();
+            assertThat(cursor.verify()).isTrue();
+            assertThat(snapshot(cursor))
+                    .isEqualTo(SAMPLE.replace("6c6f67", "6e6577").replace("1100", "2100"));
+        }
+    }
+
+    @Test
+    void inACopyItStillNeedsAsManyRows() throws IOException {
+        TableCursor cursor = restored(SAMPLE);
+        cursor.move(position -> Math.min(position, 1));
+        try (SharedTable table = table(0x1000)) {
+            assertThat(cursor.tryAttach(table, "new")).isTrue();
+            assertThat(cursor.verify()).isFalse();
+        }
+    }
+
+    @Test
     void aLaterVersionIsRefused() {
-        assertThatThrownBy(() -> restored("02" + SAMPLE.substring(2))).hasMessageContaining("version 2");
+        assertThatThrownBy(() -> restored("03" + SAMPLE.substring(2))).hasMessageContaining("version 3");
+    }
+
+    private static String snapshot(TableCursor cursor) throws IOException {
+        ByteArrayOutputStream written = new ByteArrayOutputStream();
+        cursor.snapshot(new DataOutputStream(written));
+        return HexFormat.of().formatHex(written.toByteArray());
     }
 
     private static TableCursor restored(String hex) throws IOException {

@@ -73,7 +73,7 @@ class SharedTablesTest {
 
     @Test
     void aTableIsStoredOnceThroughStopsEditsAndKills() throws Exception {
-        awaitOneCopy();
+        awaitOneCopyOf(2);
         server.post("/api/pipelines/by_region/stop");
         Await.until(
                 "the view is stopped",
@@ -91,11 +91,11 @@ class SharedTablesTest {
                 "by_shop",
                 "SELECT s.id AS k, count(o.id) AS v FROM shops s LEFT JOIN orders o ON o.shop = s.id AND o.cents > 900 GROUP BY 1");
         awaitViews();
-        awaitOneCopy();
+        awaitOneCopyOf(2);
 
         postgres.execute("UPDATE shops SET region = region + 1 WHERE id % 2 = 0; DELETE FROM orders WHERE shop < 7");
         restartAround("DELETE FROM shops WHERE id = 50; UPDATE orders SET shop = 95 WHERE id % 101 = 0");
-        awaitOneCopy();
+        awaitOneCopyOf(2);
         assertThat(server.log()).doesNotContain("error:", "from scratch");
     }
 
@@ -109,6 +109,9 @@ class SharedTablesTest {
         }
         Await.until("the status has the reader's epochs", () -> epochs("ratings") >= ofReader + 10);
         assertThat(epochs("by_region")).isLessThan(before + 10);
+        long omitting = epochs("by_region");
+        postgres.execute("UPDATE orders SET rating = 25 WHERE id = 1");
+        Await.until("an epoch records the update, although nothing else comes", () -> epochs("by_region") > omitting);
 
         postgres.execute("UPDATE orders SET cents = cents + 1 WHERE id <= 5");
         awaitViews();
@@ -118,7 +121,7 @@ class SharedTablesTest {
         assertThat(server.log()).doesNotContain("error:", "from scratch");
     }
 
-    /** Such a table is not shared, and one commit of the stream has batches for each partition. */
+    /** One commit of the stream has batches for each partition. */
     @Test
     void aTableWithSeveralPartitionsSurvivesAKill() throws Exception {
         postgres.execute(
@@ -133,6 +136,7 @@ class SharedTablesTest {
         postgres.execute("UPDATE visits SET shop = shop + 1 WHERE id % 2 = 0; DELETE FROM visits WHERE id % 9 = 0");
         awaitViews();
         restartAround("UPDATE visits SET shop = 0 WHERE id % 5 = 0");
+        awaitOneCopyOf(3);
         assertThat(server.log()).doesNotContain("error:", "from scratch");
     }
 
@@ -207,14 +211,14 @@ class SharedTablesTest {
         }
     }
 
-    private void awaitOneCopy() throws Exception {
+    private void awaitOneCopyOf(int tables) throws Exception {
         Await.until("each table is stored once, and no view has its rows", Server.LIMIT, () -> {
             List<String> parts = server.get("/api/memory")
                     .path("owners")
                     .valueStream()
                     .map(owner -> owner.path("part").asText())
                     .toList();
-            return Collections.frequency(parts, "shared rows") == 2
+            return Collections.frequency(parts, "shared rows") == tables
                     && !parts.contains("ChangelogNormalize")
                     && !parts.contains("Join");
         });

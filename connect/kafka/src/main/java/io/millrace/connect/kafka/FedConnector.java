@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.flink.configuration.ConfigOption;
@@ -318,15 +317,9 @@ public abstract class FedConnector implements KafkaBackedConnector {
         String bootstrapServers = properties.bootstrapServers();
         StreamSharing sharing = sharing(options);
         DecodingSource unconnected = sourceOfTopic(request, fed, List.of(preferred), bootstrapServers, false);
-        boolean isShareable = sharing != null
-                && fed.isKeyed()
-                && options.get(FedOptions.PARTITIONS) == 1
-                && options.find(FedOptions.RETENTION).isEmpty()
-                && !table.options().containsKey(KafkaConnectorOptions.SCAN_BOUNDED_MODE.key())
-                && !properties.hasInterceptors();
         return new FedSource(
                 unconnected,
-                new FedSource.Traits(sharing != null, mergesPartitions(), isShareable),
+                new FedSource.Traits(sharing != null, mergesPartitions()),
                 (registers, isNative, holdsVersions, tagsSubstreams) -> {
                     StreamAssignment streams = sharing == null || !registers
                             ? null
@@ -343,10 +336,7 @@ public abstract class FedConnector implements KafkaBackedConnector {
                             topics,
                             bootstrapServers,
                             holdsVersions);
-                    BiFunction<SourceRequest, EventMetadata, KafkaSource> wholeRows = (whole, metadata) -> connect(
-                            whole, fed, topics, bootstrapServers, KafkaSource.TopicSetUp.NONE, List.of(metadata));
-                    return new FedSource.Found(
-                            bootstrapServers, source, parts, () -> new FeedTableLog(source, table, wholeRows));
+                    return new FedSource.Found(bootstrapServers, source, parts);
                 });
     }
 
@@ -446,6 +436,15 @@ public abstract class FedConnector implements KafkaBackedConnector {
                 metadata(request, new TableOptions(request.table()), holdsVersions));
         if (fed.isKeyed()) {
             source.configureDecoders(EventDecoder::skippingIncompleteRows);
+        }
+        TableOptions options = new TableOptions(request.table());
+        if (fed.isKeyed()
+                && sharing(options) != null
+                && options.find(FedOptions.RETENTION).isEmpty()) {
+            source.allowSharing(
+                    request.table(),
+                    (whole, metadata) -> connect(
+                            whole, fed, topics, bootstrapServers, KafkaSource.TopicSetUp.NONE, List.of(metadata)));
         }
         return source;
     }

@@ -28,7 +28,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +38,6 @@ final class FedSource implements DecodingSource {
     private final Lookup lookup;
     private final boolean isStreamed;
     private final boolean hasSubstreams;
-    private final boolean isShareable;
     private volatile TableLog.@Nullable Reading shared;
     private volatile DecodingSource topic;
     private @Nullable String recalled;
@@ -53,16 +51,11 @@ final class FedSource implements DecodingSource {
     private volatile @Nullable TransactionLog transactions;
     private final Map<Part, RunningFeed> running = new LinkedHashMap<>();
 
-    /** What a feed can do; see {@link Source#trackTransactions}, {@link Source#tagSubstreams} and {@link Source#isShareable}. */
-    record Traits(boolean isStreamed, boolean hasSubstreams, boolean isShareable) {}
+    /** What a feed can do; see {@link Source#trackTransactions} and {@link Source#tagSubstreams}. */
+    record Traits(boolean isStreamed, boolean hasSubstreams) {}
 
-    /**
-     * A table's feeds, and the source that reads their topics.
-     *
-     * @param log asked once that source has readers
-     */
-    record Found(String bootstrapServers, DecodingSource topic, List<Part> parts, Supplier<TableLog> log)
-            implements Source.Ingestion {
+    /** A table's feeds, and the source that reads their topics. */
+    record Found(String bootstrapServers, DecodingSource topic, List<Part> parts) implements Source.Ingestion {
         @Override
         public boolean isReadable() throws Exception {
             boolean areAll = true;
@@ -94,7 +87,6 @@ final class FedSource implements DecodingSource {
     /** @param unconnected decodes the table's events, and is never read */
     FedSource(DecodingSource unconnected, Traits traits, Lookup lookup) {
         this.hasSubstreams = traits.hasSubstreams;
-        this.isShareable = traits.isShareable;
         this.isStreamed = traits.isStreamed;
         this.topic = unconnected;
         this.lookup = lookup;
@@ -108,6 +100,10 @@ final class FedSource implements DecodingSource {
         Found next = lookup.find(registers, tracksTransactions, holdsVersions, tagsSubstreams);
         if (restriction != null) {
             next.topic().restrictTo(restriction);
+        }
+        TableLog.Reading reading = shared;
+        if (reading != null) {
+            next.topic().share(reading);
         }
         if (recalled != null) {
             next.topic().recall(recalled);
@@ -131,39 +127,30 @@ final class FedSource implements DecodingSource {
             if (outdated != null) {
                 throw new MillraceException(ErrorCode.NOT_FOUND, outdated);
             }
-            return readers(find(false), positions);
+            return find(false).topic().createReaders(positions);
         }
         Found own = find(true);
         requireSameTopic(own, positions);
-        List<SourceReader> readers = new ArrayList<>(readers(own, positions));
+        List<SourceReader> readers = new ArrayList<>(own.topic().createReaders(positions));
         startFeed(own, positions);
         own.parts().forEach(part -> readers.add(new Watch(part.subscription())));
         return readers;
     }
 
-    private List<SourceReader> readers(Found own, Map<String, Long> positions) throws Exception {
-        return inPlaceOf(own.topic().createReaders(positions), own, positions);
-    }
-
-    /** The topic's readers hold nothing until they run. Its source still says what the topic is and where it ends. */
-    private List<SourceReader> inPlaceOf(List<SourceReader> ofTopic, Found own, Map<String, Long> positions) {
-        TableLog.Reading reading = shared;
-        return reading == null ? ofTopic : List.of(reading.start(own.log().get(), positions));
-    }
-
     @Override
     public boolean isShareable() {
-        return isShareable;
+        return topic.isShareable();
     }
 
     @Override
     public void share(TableLog.Reading reading) {
         shared = reading;
+        topic.share(reading);
     }
 
     @Override
     public boolean hasAllCurrentRows() {
-        return isShareable;
+        return isShareable();
     }
 
     @Override
@@ -317,8 +304,7 @@ final class FedSource implements DecodingSource {
     /** The feed is the other process's to run. */
     @Override
     public Optional<List<SourceReader>> follow(Map<String, Long> positions) throws Exception {
-        Found own = find(false);
-        return own.topic().follow(positions).map(readers -> inPlaceOf(readers, own, positions));
+        return find(false).topic().follow(positions);
     }
 
     /** Has no splits; fails when the feed does. The engine takes no rows before every reader has opened its splits. */
@@ -387,8 +373,7 @@ final class FedSource implements DecodingSource {
 
     @Override
     public InitialRead initialRead() {
-        TableLog.Reading reading = shared;
-        return reading == null ? topic.initialRead() : reading.initialRead();
+        return topic.initialRead();
     }
 
     @Override
@@ -398,8 +383,7 @@ final class FedSource implements DecodingSource {
 
     @Override
     public Map<String, Long> lag() {
-        TableLog.Reading reading = shared;
-        return reading == null ? topic.lag() : reading.lag();
+        return topic.lag();
     }
 
     @Override
@@ -411,12 +395,11 @@ final class FedSource implements DecodingSource {
 
     @Override
     public synchronized @Nullable String waitingFor() {
-        TableLog.Reading reading = shared;
         return running.values().stream()
                 .map(RunningFeed::waitingFor)
                 .filter(Objects::nonNull)
                 .findFirst()
-                .orElse(reading == null ? topic.waitingFor() : reading.waitingFor());
+                .orElse(topic.waitingFor());
     }
 
     @Override

@@ -11,6 +11,8 @@ import io.millrace.dataflow.LogEnds;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SourceReader;
 import io.millrace.dataflow.SourceRequest;
+import io.millrace.dataflow.TableDefinition;
+import io.millrace.dataflow.TableLog;
 import io.millrace.kafka.ConsumerProfile;
 import io.millrace.kafka.LocalLog;
 import io.millrace.kafka.TopicAdmin;
@@ -30,6 +32,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -54,6 +57,12 @@ final class KafkaSource implements DecodingSource {
     private final boolean isInsertOnly;
     private final boolean isUpsert;
     private boolean allowsTruncations;
+    private boolean hasOneReader;
+
+    /** Null unless it {@linkplain #isShareable is shareable}. */
+    private @Nullable Supplier<TableLog> log;
+
+    private volatile TableLog.@Nullable Reading shared;
 
     // Run state.
     private final Map<String, Uuid> topicIds = new ConcurrentHashMap<>();
@@ -141,6 +150,41 @@ final class KafkaSource implements DecodingSource {
 
     @Override
     public List<SourceReader> createReaders(Map<String, Long> positions) throws InterruptedException {
+        List<SourceReader> own = createOwnReaders(positions);
+        TableLog.Reading reading = shared;
+        // Its own hold nothing until they run. The source still says what the topic is and where it ends.
+        return reading == null ? own : reading.start(Objects.requireNonNull(log).get(), positions);
+    }
+
+    /**
+     * Says, before it is read, that its topics keep all current rows of a keyed table.
+     *
+     * @param sources see {@link TopicTableLog}
+     */
+    void allowSharing(TableDefinition table, BiFunction<SourceRequest, EventMetadata, KafkaSource> sources) {
+        if (scan.range().isEndless(request)
+                && !scan.properties().hasInterceptors()
+                && !scan.properties().commitsToGroup()) {
+            log = () -> new TopicTableLog(this, table, sources);
+        }
+    }
+
+    @Override
+    public boolean isShareable() {
+        return log != null;
+    }
+
+    @Override
+    public void share(TableLog.Reading reading) {
+        shared = reading;
+    }
+
+    /** Said before it is read. */
+    void useOneReader() {
+        hasOneReader = true;
+    }
+
+    private List<SourceReader> createOwnReaders(Map<String, Long> positions) throws InterruptedException {
         BrokerRetries retries =
                 BrokerRetries.atStart(scan.properties(), request.table().name());
         List<TopicPartition> partitions;
@@ -382,6 +426,10 @@ final class KafkaSource implements DecodingSource {
 
     @Override
     public String notes(Map<String, Long> positions) {
+        if (shared != null) { // its own splits read nothing
+            splitsByName.forEach(
+                    (name, split) -> split.resume(split.coverage().assumedFurther(positions.getOrDefault(name, 0L))));
+        }
         return SplitNotes.write(splitsByName.values(), topicIds, incompleteTopics)
                 + SplitNotes.writeMovedKeys(movedKeys.topics())
                 + (restriction == null ? "" : SplitNotes.HAS_RUN + "\n");
@@ -476,7 +524,7 @@ final class KafkaSource implements DecodingSource {
         int wanted = scan.parallelism() > 0
                 ? scan.parallelism()
                 : Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-        return Math.max(1, Math.min(wanted, splits));
+        return hasOneReader ? 1 : Math.max(1, Math.min(wanted, splits));
     }
 
     Fetcher openFetcher(BrokerRetries retries) throws InterruptedException {
@@ -632,6 +680,10 @@ final class KafkaSource implements DecodingSource {
 
     @Override
     public @Nullable String waitingFor() {
+        TableLog.Reading reading = shared;
+        if (reading != null) {
+            return reading.waitingFor();
+        }
         String unavailable = leaders.waitingFor();
         if (unavailable != null) {
             return unavailable;
@@ -652,7 +704,10 @@ final class KafkaSource implements DecodingSource {
 
     @Override
     public InitialRead initialRead() {
-        if (!readers.stream().allMatch(KafkaReader::hasReachedInitialEnds)) {
+        TableLog.Reading reading = shared;
+        if (reading != null) {
+            return reading.initialRead();
+        } else if (!readers.stream().allMatch(KafkaReader::hasReachedInitialEnds)) {
             return InitialRead.INCOMPLETE;
         }
         movedKeys.release();
@@ -669,7 +724,8 @@ final class KafkaSource implements DecodingSource {
 
     @Override
     public Map<String, Long> lag() {
-        return lag.get();
+        TableLog.Reading reading = shared;
+        return reading == null ? lag.get() : reading.lag();
     }
 
     /** The transactions of a served table are this project's own, and short. */

@@ -8,7 +8,7 @@ package io.millrace.connect.kafka;
  * @param to the offset after the last event
  * @param events how many events lie in between; if the log has fewer now, compaction has removed some
  * @param sinceMillis the time from which events are included; {@link #FROM_BEGINNING} if none was missed
- * @param isAssumed whether the state is from a release that kept no such record
+ * @param isAssumed whether the events were not counted: the state is from a release that kept no such record, or reads a shared table
  */
 record PartitionCoverage(long from, long to, long events, long sinceMillis, boolean isAssumed) {
 
@@ -40,6 +40,11 @@ record PartitionCoverage(long from, long to, long events, long sinceMillis, bool
                 events + read.size() - first,
                 events == 0 && timestamp >= 0 ? Math.min(sinceMillis, timestamp) : sinceMillis,
                 isAssumed);
+    }
+
+    /** With an event for every offset up to a position. */
+    PartitionCoverage assumedFurther(long position) {
+        return position <= to ? this : new PartitionCoverage(from, position, events + position - to, sinceMillis, true);
     }
 
     /** The same pipeline in another log of this name. */

@@ -72,6 +72,14 @@ public final class ServedConnector implements KafkaBackedConnector {
                 request.limit());
         KafkaSource source = (KafkaSource) connector(table).createSource(kafka, topics -> topics.create(topic));
         source.readServedTable(topic.name());
+        if (!table.primaryKey().isEmpty()
+                && new TableOptions(table).find(ServedOptions.RETENTION).isEmpty()) {
+            source.allowSharing(kafka.table(), (whole, metadata) -> {
+                KafkaSource rows = upserts.createSource(whole, KafkaSource.TopicSetUp.NONE, List.of(metadata));
+                rows.readServedTable(topic.name());
+                return rows;
+            });
+        }
         return source;
     }
 

@@ -9,6 +9,7 @@ import io.millrace.engine.recovery.PartKinds;
 import io.millrace.engine.recovery.SourceMove;
 import io.millrace.engine.recovery.StateCopy;
 import io.millrace.engine.run.StateParts;
+import io.millrace.operators.delta.TableChangesOperator;
 import io.millrace.spill.LengthPrefixed;
 import io.millrace.spill.SpillFile;
 import io.millrace.spill.SpillFolder;
@@ -21,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the parts of one version's snapshot into those of the next. */
@@ -151,6 +153,7 @@ public final class PartMigration implements StateCopy.Renaming {
         copy.writeUTF(to.keys().get(successor.to()));
         int shard = part.readInt();
         copy.writeInt(shard);
+        LongUnaryOperator movedPositions = null;
         if (shard < 0) {
             String source = part.readUTF();
             String renamed = newKey(oldNode(source));
@@ -161,6 +164,7 @@ public final class PartMigration implements StateCopy.Renaming {
             SourceMove move = moveOf(oldNode(source));
             String split = part.readUTF();
             copy.writeUTF(move == null ? split : move.split(split));
+            movedPositions = move == null ? null : position -> move.position(split, position);
         }
         copyBytes(StateParts.INSTANCE_HEADER_BYTES, part, copy);
         boolean isSame = successor.hasSameCalls();
@@ -172,7 +176,10 @@ public final class PartMigration implements StateCopy.Renaming {
         }
         List<Integer> calls = successor.calls();
         long diskBytes = 0;
-        if (PartKinds.isSpilled(kind)) {
+        TableChangesOperator.Factory cursor = Graph.cursorOf(from.nodes().get(old));
+        if (cursor != null && movedPositions != null) {
+            cursor.moveState(part, copy, movedPositions);
+        } else if (PartKinds.isSpilled(kind)) {
             diskBytes = copySpilled(
                     part,
                     copy,

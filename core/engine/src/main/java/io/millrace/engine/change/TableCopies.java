@@ -22,6 +22,7 @@ import io.millrace.spill.MemoryBudget;
 import io.millrace.spill.SpillFolder;
 import io.millrace.state.StateInput;
 import io.millrace.state.StateOutput;
+import io.millrace.table.TableCursor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -156,14 +157,17 @@ public final class TableCopies {
         if (kind == PartKinds.DATAFLOW || kind == PartKinds.EXCHANGE) {
             return;
         }
-        int node = PartName.read(shared, kind, part).node();
+        PartName name = PartName.read(shared, kind, part);
+        int node = name.node();
         part.skipBytes(StateParts.INSTANCE_HEADER_BYTES);
         if (PartKinds.isCounting(kind) && TableLoad.leavesRowsOut(LengthPrefixed.read(part)) && !isKept(node)) {
             throw new Obstacle("a row fails in its query");
         }
         TableChangesOperator.Factory table = Graph.cursorOf(shared.nodes().get(node));
         if (table != null) {
-            cursors.ofScan(table.scan()).restore(part);
+            cursors.ofScan(table.scan())
+                    .of(Objects.requireNonNull(name.instance()).split())
+                    .restore(part);
         }
     }
 
@@ -179,7 +183,7 @@ public final class TableCopies {
         List<GraphNode.SourceNode> sources = new ArrayList<>(shared.sources());
         sources.removeIf(source -> !cursors.sources().contains(source.index()));
         sources.sort(Comparator.comparingLong(
-                source -> cursors.ofScan(source.planNodeId()).position()));
+                source -> cursors.ofScan(source.planNodeId()).rows(TableCursor.Moment.AFTER)));
         for (GraphNode.SourceNode source : sources) {
             load.read(cursors, source, twinOf(source.index()));
         }

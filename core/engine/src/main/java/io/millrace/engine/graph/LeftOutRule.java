@@ -63,7 +63,8 @@ public sealed interface LeftOutRule {
                         ? new ByRetraction()
                         : ofOperator(node, sound, keys);
             } else if (node instanceof GraphNode.SourceNode source
-                    && source.source().deletesUndecodableRows()) {
+                    && (source.source().deletesUndecodableRows()
+                            || isShared.test(sound.plan().node(node.planNodeId())))) {
                 rule = byKey(sound.plan().node(node.planNodeId()), keys);
             }
             if (rule != null) {

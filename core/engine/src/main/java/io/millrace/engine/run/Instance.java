@@ -22,7 +22,7 @@ import io.millrace.engine.table.TableCursors;
 import io.millrace.operators.UpdatePairs;
 import io.millrace.plan.OnError;
 import io.millrace.state.ColdState;
-import io.millrace.table.TableCursor;
+import io.millrace.table.PartitionCursors;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -777,8 +777,13 @@ final class Instance implements OperatorContext, Output {
     }
 
     @Override
-    public TableCursor table(int scan) {
+    public PartitionCursors table(int scan) {
         return tables.ofScan(scan);
+    }
+
+    @Override
+    public String split() {
+        return id.split();
     }
 
     @Override

@@ -81,11 +81,10 @@ public final class TableLoad implements AutoCloseable {
             return;
         }
         var skips = state.transition().skips();
-        String split = frontier.positions().keySet().iterator().next();
         cursors.share(shared, skips, batch -> SkippedEvents.without(skips, batch));
         shared.source().recall(frontier.notes());
         var unused = shared.source().follow(frontier.positions()).orElseThrow();
-        cursors.readRows(shared, rows -> add(source, split, rows));
+        cursors.readRows(shared, (split, rows) -> add(source, split, rows));
         runEpoch();
     }
 

@@ -11,6 +11,7 @@ import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.recovery.Transition;
 import io.millrace.operators.delta.TableChangesOperator;
 import io.millrace.spill.SpillFolder;
+import io.millrace.table.PartitionCursors;
 import io.millrace.table.TableCursor;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -20,25 +21,25 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The cursors of a dataflow in the shared tables that it reads. They stay attached until it is closed, also when its sources are replaced. */
 public final class TableCursors implements AutoCloseable {
-    private static final long LOOK_MILLIS = 10;
 
     private final SortedMap<Integer, Input> bySource = new TreeMap<>();
-    private final Map<Integer, TableCursor> byScan = new HashMap<>();
+    private final Map<Integer, PartitionCursors> byScan = new HashMap<>();
     private Path directory = SpillFolder.temporaryDirectory();
 
     private static final class Input {
-        private final TableCursor cursor;
+        private final PartitionCursors cursors;
         private volatile @Nullable TableFollower follower;
 
-        Input(TableCursor cursor) {
-            this.cursor = cursor;
+        Input(PartitionCursors cursors) {
+            this.cursors = cursors;
         }
     }
 
@@ -46,9 +47,9 @@ public final class TableCursors implements AutoCloseable {
         for (GraphNode node : graph.nodes()) {
             TableChangesOperator.Factory table = Graph.cursorOf(node);
             if (table != null) {
-                TableCursor cursor = new TableCursor(table.type(), table.needed());
-                bySource.put(node.inputs().get(0).from(), new Input(cursor));
-                byScan.put(table.scan(), cursor);
+                PartitionCursors cursors = new PartitionCursors(table.type(), table.needed());
+                bySource.put(node.inputs().get(0).from(), new Input(cursors));
+                byScan.put(table.scan(), cursors);
             }
         }
     }
@@ -64,7 +65,7 @@ public final class TableCursors implements AutoCloseable {
     }
 
     /** @param scan the id of a plan node */
-    public TableCursor ofScan(int scan) {
+    public PartitionCursors ofScan(int scan) {
         return Objects.requireNonNull(byScan.get(scan), "a shared table");
     }
 
@@ -83,35 +84,33 @@ public final class TableCursors implements AutoCloseable {
             return;
         }
         node.source().share(new TableLog.Reading() {
-            private volatile @Nullable TableReader reader;
+            private volatile List<TableReader> readers = List.of();
 
             @Override
-            public SourceReader start(TableLog log, Map<String, Long> positions) {
-                if (!input.cursor.belongsTo(log.logId())
-                        || positions.getOrDefault(log.split(), 0L) != input.cursor.position()) {
-                    throw new ChangedInputException(
-                            "table " + node.table() + " has another log than the one that was read");
-                }
+            public List<SourceReader> start(TableLog log, Map<String, Long> positions) {
+                requireSameLog(node.table(), input.cursors, log, positions);
                 List<Transition.Skip> own = skips.stream()
-                        .filter(skip -> skip.split().equals(log.split()))
+                        .filter(skip -> log.logIds().containsKey(skip.split()))
                         .toList();
                 TableFollower follower =
                         attach(input, new TableFollower.Request(node.table(), log, own, withoutSkipped, directory));
-                TableReader started = new TableReader(node.table(), input.cursor, follower);
-                reader = started;
-                return started;
+                readers = log.logIds().keySet().stream()
+                        .map(split -> new TableReader(node.table(), split, input.cursors.of(split), follower))
+                        .toList();
+                return List.copyOf(readers);
             }
 
             @Override
             public InitialRead initialRead() {
-                TableReader own = reader;
-                return own != null && own.hasReachedInitialEnd() ? InitialRead.COMPLETE : InitialRead.INCOMPLETE;
+                List<TableReader> own = readers;
+                return !own.isEmpty() && own.stream().allMatch(TableReader::hasReachedInitialEnd)
+                        ? InitialRead.COMPLETE
+                        : InitialRead.INCOMPLETE;
             }
 
             @Override
             public Map<String, Long> lag() {
-                TableReader own = reader;
-                return own == null ? Map.of() : own.lag();
+                return readers.stream().collect(Collectors.toMap(TableReader::split, TableReader::lag));
             }
 
             @Override
@@ -122,13 +121,25 @@ public final class TableCursors implements AutoCloseable {
         });
     }
 
+    private static void requireSameLog(
+            String table, PartitionCursors cursors, TableLog log, Map<String, Long> positions) {
+        for (String split : Stream.concat(cursors.splits().stream(), positions.keySet().stream())
+                .toList()) {
+            String logId = log.logIds().get(split);
+            TableCursor cursor = cursors.of(split);
+            if (logId == null || !cursor.belongsTo(logId) || positions.getOrDefault(split, 0L) != cursor.position()) {
+                throw new ChangedInputException("table " + table + " has another log than the one that was read");
+            }
+        }
+    }
+
     private synchronized TableFollower attach(Input input, TableFollower.Request request) {
         TableFollower known = input.follower;
         if (known != null && known.failure() == null) {
             return known;
         }
         release(input);
-        TableFollower follower = TableFollower.attach(input.cursor, request);
+        TableFollower follower = TableFollower.attach(input.cursors, request);
         input.follower = follower;
         return follower;
     }
@@ -136,34 +147,36 @@ public final class TableCursors implements AutoCloseable {
     /** Whether all tables have the rows that the state was computed from. Until then no epoch may run. */
     public boolean areReady() {
         for (Input input : bySource.values()) {
-            if (!input.cursor.isVerified()) {
+            if (input.follower == null) {
                 return false;
+            }
+            for (TableCursor cursor : input.cursors.all()) {
+                if (!cursor.isVerified()) {
+                    return false;
+                }
             }
         }
         return true;
     }
 
-    /** Hands over the rows at the cursor of a source whose readers have been created, and then releases its table. No epoch may run. */
-    public void readRows(GraphNode.SourceNode node, Consumer<Batch> receiver) throws InterruptedException {
+    /** Hands over the rows at the cursors of a source whose readers have been created, by split, and then releases its table. No epoch may run. */
+    public void readRows(GraphNode.SourceNode node, BiConsumer<String, Batch> receiver) throws InterruptedException {
         Input input = Objects.requireNonNull(bySource.get(node.index()));
         TableFollower follower = Objects.requireNonNull(input.follower);
-        while (follower.end() < input.cursor.requiredEnd() && !follower.hasCaughtUp() && follower.failure() == null) {
-            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+        for (String split : input.cursors.splits()) {
+            TableCursor cursor = input.cursors.of(split);
+            if (!follower.awaitEnd(split, cursor.requiredEnd()) || !cursor.verify()) {
+                throw new ChangedInputException(
+                        "the log of table " + node.table() + " no longer has the rows that were read");
+            }
+            cursor.readRows(rows -> receiver.accept(split, rows));
         }
-        Throwable failure = follower.failure();
-        if (failure != null) {
-            throw failure instanceof RuntimeException known ? known : new IllegalStateException(failure);
-        } else if (follower.end() < input.cursor.requiredEnd() || !input.cursor.verify()) {
-            throw new ChangedInputException(
-                    "the log of table " + node.table() + " no longer has the rows that were read");
-        }
-        input.cursor.readRows(receiver);
         release(input);
     }
 
     public void beginEpoch() {
         for (Input input : bySource.values()) {
-            input.cursor.beginEpoch();
+            input.cursors.all().forEach(TableCursor::beginEpoch);
         }
     }
 
@@ -171,14 +184,14 @@ public final class TableCursors implements AutoCloseable {
     public void advance(int source, SourceBatch batch) {
         Input input = bySource.get(source);
         if (input != null) {
-            input.cursor.advanceTo(batch.to());
+            input.cursors.of(batch.split()).advanceTo(batch.to());
         }
     }
 
     private static void release(Input input) {
         TableFollower follower = input.follower;
         input.follower = null;
-        input.cursor.detach();
+        input.cursors.all().forEach(TableCursor::detach);
         if (follower != null) {
             follower.release();
         }

@@ -10,6 +10,7 @@ import io.millrace.dataflow.Source;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.TableLog;
 import io.millrace.spill.MemoryBudget;
+import io.millrace.table.PartitionCursors;
 import io.millrace.table.SharedTable;
 import io.millrace.table.TableCursor;
 import java.nio.file.Path;
@@ -17,11 +18,14 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The job that reads a table's log into its {@link SharedTable}, for as long as any cursor of the process is attached to that. */
+/** The job that reads a table's log into a {@link SharedTable} for each split, for as long as any cursor of the process is attached to those. */
 final class TableFollower implements PolledReader.Output {
     /** Steps of maintenance for each poll, so that a compaction overtakes a busy log. */
     private static final int STEPS_PER_POLL = 8;
@@ -34,13 +38,12 @@ final class TableFollower implements PolledReader.Output {
     private final Object identity;
     private final TableLog log;
     private final Function<SourceBatch, List<SourceBatch>> withoutSkipped;
-    private final SharedTable table;
+    private final Map<String, Partition> partitions = new TreeMap<>();
     private final Path directory;
     private final Source source;
     private final MemoryBudget.Account account;
     private final Job job;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    private final RecentTimes times = new RecentTimes();
     private int users;
     private volatile boolean isReleased;
     private volatile boolean hasCaughtUp;
@@ -50,6 +53,9 @@ final class TableFollower implements PolledReader.Output {
     // The job's own.
     private @Nullable PolledReader reader;
     private long checkedBytes;
+    private boolean hasGrown;
+
+    record Partition(SharedTable table, RecentTimes times) {}
 
     /**
      * What a follower is made for.
@@ -74,24 +80,27 @@ final class TableFollower implements PolledReader.Output {
         this.withoutSkipped = request.withoutSkipped;
         this.directory = request.directory;
         this.source = log.open();
-        this.table = new SharedTable(log.type(), log.key(), request.directory, this::wake);
+        for (String split : log.logIds().keySet()) {
+            partitions.put(
+                    split,
+                    new Partition(new SharedTable(log.type(), log.key(), directory, this::wake), new RecentTimes()));
+        }
         this.account = MemoryBudget.ofProcess()
                 .open(new MemoryBudget.Owner(MemoryBudget.Kind.TABLE, request.name, "shared rows"), () -> {});
         this.job = Scheduler.EPOCHS.add("table " + request.name, this::step).withBacklogIf(() -> !hasCaughtUp);
     }
 
-    /** Attaches a cursor to a table that has what it needs, or else to a new one. The caller has to {@link #release} it. */
-    static TableFollower attach(TableCursor cursor, Request request) {
+    /** Attaches cursors to a table that has what they need, or else to a new one. The caller has to {@link #release} it. */
+    static TableFollower attach(PartitionCursors cursors, Request request) {
         synchronized (ALL) {
             for (TableFollower follower : ALL) {
-                if (follower.identity.equals(request.identity())
-                        && cursor.tryAttach(follower.table, request.log.logId())) {
+                if (follower.decodesAs(request) && follower.tryAttach(cursors)) {
                     follower.users++;
                     return follower;
                 }
             }
             TableFollower follower = new TableFollower(request);
-            if (!cursor.tryAttach(follower.table, request.log.logId())) {
+            if (!follower.tryAttach(cursors)) {
                 throw new IllegalStateException("table " + request.name + " lacks a column of its own reader");
             }
             follower.users++;
@@ -99,6 +108,22 @@ final class TableFollower implements PolledReader.Output {
             follower.job.wakeInParallel();
             return follower;
         }
+    }
+
+    /** A column that was dropped or has another type since would fail in every new event. */
+    private boolean decodesAs(Request request) {
+        return identity.equals(request.identity())
+                && request.log.type().getFields().containsAll(log.type().getFields());
+    }
+
+    private boolean tryAttach(PartitionCursors cursors) {
+        for (Map.Entry<String, String> split : log.logIds().entrySet()) {
+            if (!cursors.of(split.getKey()).tryAttach(partition(split.getKey()).table, split.getValue())) {
+                cursors.all().forEach(TableCursor::detach);
+                return false;
+            }
+        }
+        return true;
     }
 
     void release() {
@@ -127,7 +152,7 @@ final class TableFollower implements PolledReader.Output {
         }
         job.close();
         var unused = Thread.interrupted(); // it was meant for the poll, and would keep the file from being truncated
-        table.close();
+        partitions.values().forEach(partition -> partition.table.close());
         account.close();
         if (reader != null) {
             reader.endPolling();
@@ -138,29 +163,41 @@ final class TableFollower implements PolledReader.Output {
     }
 
     private long follow() throws Exception {
-        if (lacksRoom || table.diskBytes() > checkedBytes) {
+        long diskBytes = diskBytes();
+        if (lacksRoom || diskBytes > checkedBytes) {
             lacksRoom = DiskSpace.of(directory).isCritical();
         }
-        checkedBytes = table.diskBytes();
+        checkedBytes = diskBytes;
         if (lacksRoom) {
             return Scheduler.afterMillis(ROOM_LOOK_MILLIS);
         }
-        long endBefore = table.end();
+        hasGrown = false;
         long millis = reader().poll(this);
         if (millis == PolledReader.ENDED) {
             throw replaced();
         }
         boolean catchesUp = !hasCaughtUp && source.initialRead() == InitialRead.COMPLETE;
         hasCaughtUp = hasCaughtUp || catchesUp;
-        if (catchesUp || table.end() != endBefore) {
+        if (catchesUp || hasGrown) {
             listeners.forEach(Runnable::run);
         }
         boolean isMaintaining = true;
         for (int step = 0; step < STEPS_PER_POLL && isMaintaining; step++) {
-            isMaintaining = table.maintain();
+            isMaintaining = false;
+            for (Partition partition : partitions.values()) {
+                isMaintaining |= partition.table.maintain();
+            }
         }
-        account.report(0, 0, table.diskBytes());
+        account.report(0, 0, diskBytes());
         return isMaintaining ? 0 : Math.min(Scheduler.afterMillis(millis), Scheduler.whenIdle());
+    }
+
+    private long diskBytes() {
+        long bytes = 0;
+        for (Partition partition : partitions.values()) {
+            bytes += partition.table.diskBytes();
+        }
+        return bytes;
     }
 
     private PolledReader reader() throws Exception {
@@ -177,20 +214,23 @@ final class TableFollower implements PolledReader.Output {
 
     @Override
     public void open(Collection<String> splits) {
-        if (!splits.stream().allMatch(log.split()::equals)) {
+        if (!partitions.keySet().containsAll(splits)) {
             throw replaced();
         }
     }
 
     @Override
     public void emit(SourceBatch batch) {
-        if (batch.from() < table.end() || !log.logId().equals(source.logId(batch.split()))) {
+        SharedTable table = partition(batch.split()).table;
+        if (batch.from() < table.end()
+                || !Objects.equals(log.logIds().get(batch.split()), source.logId(batch.split()))) {
             throw replaced();
         }
         for (SourceBatch part : withoutSkipped.apply(batch)) {
             log.changes(part).forEach(table::append);
         }
-        times.add(batch);
+        partition(batch.split()).times.add(batch);
+        hasGrown |= batch.to() != table.end();
         table.advanceTo(batch.to());
     }
 
@@ -234,6 +274,25 @@ final class TableFollower implements PolledReader.Output {
         return false;
     }
 
+    /** Waits until the table has the events of a split before an offset. False if the log ends earlier. */
+    boolean awaitEnd(String split, long offset) throws InterruptedException {
+        SharedTable table = partition(split).table;
+        Semaphore news = new Semaphore(0);
+        Runnable listener = news::release;
+        listeners.add(listener);
+        try {
+            while (table.end() < offset && !hasCaughtUp && failure == null) {
+                news.acquire();
+            }
+        } finally {
+            listeners.remove(listener);
+        }
+        if (failure != null) {
+            throw failure instanceof RuntimeException known ? known : new IllegalStateException(failure);
+        }
+        return table.end() >= offset;
+    }
+
     /** They are run when the table has grown, has caught up, or has failed, and must not block. */
     List<Runnable> listeners() {
         return listeners;
@@ -243,9 +302,9 @@ final class TableFollower implements PolledReader.Output {
         return log;
     }
 
-    /** The events of the log that the table lacks. */
-    long lag() {
-        return source.lag().getOrDefault(log.split(), 0L);
+    /** The events of a split that the table lacks. */
+    long lag(String split) {
+        return source.lag().getOrDefault(split, 0L);
     }
 
     /** See {@link Source#waitingFor}. */
@@ -254,13 +313,8 @@ final class TableFollower implements PolledReader.Output {
         return lacksRoom ? "room in " + directory : source.waitingFor();
     }
 
-    RecentTimes times() {
-        return times;
-    }
-
-    /** The table has the events before this offset. */
-    long end() {
-        return table.end();
+    Partition partition(String split) {
+        return Objects.requireNonNull(partitions.get(split), split);
     }
 
     /** Whether it has read all that the log had at its start. */

@@ -17,7 +17,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the events of a shared table for one source, ahead of the epochs that move its cursor. It opens its split once that is verified. */
+/** Reads the events of one split of a shared table for one source, ahead of the epochs that move its cursor. It opens its split once that is verified. */
 final class TableReader implements PolledReader {
     /** While it waits for the epochs of another process. */
     private static final long LOOK_MILLIS = 5;
@@ -26,6 +26,7 @@ final class TableReader implements PolledReader {
     private final TableCursor cursor;
     private final TableFollower follower;
     private final String split;
+    private final TableFollower.Partition partition;
     private volatile long position;
     private volatile long initialEnd = Long.MAX_VALUE;
     private @Nullable Runnable listener;
@@ -33,11 +34,12 @@ final class TableReader implements PolledReader {
     private boolean isMoreToCome;
 
     /** @param name of the table, for people */
-    TableReader(String name, TableCursor cursor, TableFollower follower) {
+    TableReader(String name, String split, TableCursor cursor, TableFollower follower) {
         this.name = name;
         this.cursor = cursor;
         this.follower = follower;
-        this.split = follower.log().split();
+        this.split = split;
+        this.partition = follower.partition(split);
         this.position = cursor.position();
     }
 
@@ -85,7 +87,7 @@ final class TableReader implements PolledReader {
             throw failure instanceof Exception known ? known : new IllegalStateException(failure);
         }
         boolean hasCaughtUp = follower.hasCaughtUp();
-        long end = follower.end();
+        long end = partition.table().end();
         if (!isOpen && !tryOpen(output, end)) {
             return IDLE;
         }
@@ -131,12 +133,12 @@ final class TableReader implements PolledReader {
         TableEvents events = cursor.read(position, end, mayEndEarlier);
         List<DeadLetter> letters = new ArrayList<>(0);
         for (TableEvents.Failure failure : events.failures()) {
-            Optional.ofNullable(follower.log().deadLetter(failure, cursor.neededColumns()))
+            Optional.ofNullable(follower.log().deadLetter(split, failure, cursor.neededColumns()))
                     .ifPresent(letters::add);
         }
         long[] offsets = events.offsets();
         long firstMillis =
-                offsets.length == 0 ? Long.MIN_VALUE : follower.times().millis(offsets[0], false);
+                offsets.length == 0 ? Long.MIN_VALUE : partition.times().millis(offsets[0], false);
         return new SourceBatch(
                 split,
                 position,
@@ -146,7 +148,7 @@ final class TableReader implements PolledReader {
                 firstMillis,
                 firstMillis == Long.MIN_VALUE
                         ? firstMillis
-                        : follower.times().millis(offsets[offsets.length - 1], true),
+                        : partition.times().millis(offsets[offsets.length - 1], true),
                 events.rowOffsets(),
                 new EventFingerprints(offsets, events.fingerprints(), offsets.length));
     }
@@ -157,7 +159,11 @@ final class TableReader implements PolledReader {
     }
 
     /** From any thread. */
-    Map<String, Long> lag() {
-        return Map.of(split, Math.max(0, follower.end() + follower.lag() - position));
+    long lag() {
+        return Math.max(0, partition.table().end() + follower.lag(split) - position);
+    }
+
+    String split() {
+        return split;
     }
 }

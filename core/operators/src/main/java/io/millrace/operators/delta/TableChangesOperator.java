@@ -11,6 +11,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.Objects;
+import java.util.function.LongUnaryOperator;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,14 @@ public final class TableChangesOperator implements Operator {
             return new TableChangesOperator(this);
         }
 
+        /** Converts the state of an instance for a copy of its log; see {@link TableCursor#move}. */
+        public void moveState(DataInput in, DataOutput out, LongUnaryOperator positions) throws IOException {
+            TableCursor cursor = new TableCursor(type, needed);
+            cursor.restore(in);
+            cursor.move(positions);
+            cursor.snapshot(out);
+        }
+
         @Override
         public String stateDescription() {
             return "its position in the shared table";
@@ -42,7 +51,7 @@ public final class TableChangesOperator implements Operator {
 
     @Override
     public void open(OperatorContext context) {
-        cursor = context.table(factory.scan);
+        cursor = context.table(factory.scan).of(context.split());
     }
 
     @Override

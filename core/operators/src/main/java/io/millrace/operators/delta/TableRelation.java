@@ -9,6 +9,7 @@ import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputColumns;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.table.IndexKey;
+import io.millrace.table.PartitionCursors;
 import io.millrace.table.RejectedRows;
 import io.millrace.table.TableCursor;
 import java.util.Arrays;
@@ -56,7 +57,7 @@ public record TableRelation(
     }
 
     Lookup lookup(List<Expression> keys, BitSet wanted, RejectedRows rejected, OperatorContext context) {
-        TableCursor table = context.table(scan);
+        PartitionCursors table = context.table(scan);
         int[] columns =
                 (isUnique(keys) ? key.stream().mapToInt(column -> column) : InputColumns.of(keys).stream()).toArray();
         boolean isPlain = isUnique(keys) || keys.stream().allMatch(InputReference.class::isInstance);

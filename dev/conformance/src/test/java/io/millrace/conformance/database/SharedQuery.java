@@ -28,9 +28,9 @@ import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.types.Row;
 import org.jspecify.annotations.Nullable;
 
-/** A query over shared tables. Their logs are complete from the start, so every search has to pass over later versions. */
+/** A query over shared tables. Their logs are complete from the start, so every search has to pass over later versions. They have up to three partitions. */
 final class SharedQuery {
-    private static final String SPLIT = "split";
+    private static final int MAX_PARTITIONS = 3;
 
     private final Graph graph;
     private final RowSink sink;
@@ -65,7 +65,8 @@ final class SharedQuery {
                                 .orElse(0));
         int[] positions = new int[data.size()];
         int before = sink.rows().size();
-        Run run = new Run(data, positions, null, folder);
+        int partitions = 1 + (int) (seed % MAX_PARTITIONS);
+        Run run = new Run(data, partitions, positions, null, folder);
         try {
             for (long epoch = 1;
                     epoch <= 2
@@ -81,7 +82,7 @@ final class SharedQuery {
                 if (restarts) {
                     DataflowSnapshot state = run.dataflow.snapshot();
                     run.close();
-                    run = new Run(data, positions, state, folder);
+                    run = new Run(data, partitions, positions, state, folder);
                 }
             }
         } finally {
@@ -92,30 +93,50 @@ final class SharedQuery {
 
     private final class Run implements AutoCloseable {
         private final List<TableData> data;
+        private final int partitions;
         private final Dataflow dataflow = new Dataflow("shared", graph, 2);
         private final List<SharedTable> tables = new ArrayList<>();
 
-        Run(List<TableData> data, int[] positions, @Nullable DataflowSnapshot state, Path folder) {
+        Run(List<TableData> data, int partitions, int[] positions, @Nullable DataflowSnapshot state, Path folder) {
             this.data = data;
+            this.partitions = partitions;
             if (state != null) {
                 dataflow.restore(state);
             }
             for (GraphNode.SourceNode node : graph.sources()) {
-                dataflow.openSplit(node.index(), SPLIT);
-                if (dataflow.tables().sources().contains(node.index())) {
-                    TableCursor cursor = dataflow.tables().ofScan(node.planNodeId());
-                    assertThat(cursor.tryAttach(load(node, positions[indexOf(node)], folder), "log"))
-                            .isTrue();
-                    assertThat(cursor.verify()).isTrue();
+                for (int partition = 0; partition < partitionsOf(node); partition++) {
+                    dataflow.openSplit(node.index(), split(partition));
+                    if (isShared(node)) {
+                        TableCursor cursor = cursor(node, partition);
+                        assertThat(cursor.tryAttach(load(node, partition, positions[indexOf(node)], folder), "log"))
+                                .isTrue();
+                        assertThat(cursor.verify()).isTrue();
+                    }
                 }
             }
+        }
+
+        private static String split(int partition) {
+            return "split-" + partition;
+        }
+
+        private boolean isShared(GraphNode.SourceNode node) {
+            return dataflow.tables().sources().contains(node.index());
+        }
+
+        private int partitionsOf(GraphNode.SourceNode node) {
+            return isShared(node) ? partitions : 1;
+        }
+
+        private TableCursor cursor(GraphNode.SourceNode node, int partition) {
+            return dataflow.tables().ofScan(node.planNodeId()).of(split(partition));
         }
 
         private int indexOf(GraphNode.SourceNode node) {
             return data.stream().map(TableData::table).toList().indexOf(((NativeQuery.Scan) node.source()).table());
         }
 
-        private SharedTable load(GraphNode.SourceNode node, int compactedTo, Path folder) {
+        private SharedTable load(GraphNode.SourceNode node, int partition, int compactedTo, Path folder) {
             TableData log = data.get(indexOf(node));
             int keySize = log.table().keySize();
             RowType type = ((TableChangesOperator.Factory)
@@ -135,6 +156,15 @@ final class SharedQuery {
                     .forEach(i -> newest.put(log.changes().get(i).values().subList(0, keySize), i));
             Set<Integer> current = Set.copyOf(newest.values());
             long[] offsets = IntStream.range(0, log.changes().size())
+                    .filter(i -> Math.floorMod(
+                                    log.changes()
+                                            .get(i)
+                                            .values()
+                                            .subList(0, keySize)
+                                            .toString()
+                                            .hashCode(),
+                                    partitions)
+                            == partition)
                     .filter(i -> i >= compactedTo
                             || (current.contains(i) && log.changes().get(i).isAddition()))
                     .asLongStream()
@@ -153,18 +183,21 @@ final class SharedQuery {
             dataflow.tables().beginEpoch();
             for (GraphNode.SourceNode node : graph.sources()) {
                 int table = indexOf(node);
-                Batch rows = dataflow.tables().sources().contains(node.index())
-                        ? dataflow.tables()
-                                .ofScan(node.planNodeId())
-                                .read(from[table], to[table], false)
-                                .rows()
-                        : ((NativeQuery.Scan) node.source())
-                                .batch(data.get(table).changes().subList(from[table], to[table]));
-                if (rows != null && rows.size() > 0) {
-                    inputs.add(new Dataflow.Input(node.index(), SPLIT, rows));
+                for (int partition = 0; partition < partitionsOf(node); partition++) {
+                    Batch rows = isShared(node)
+                            ? cursor(node, partition)
+                                    .read(from[table], to[table], false)
+                                    .rows()
+                            : ((NativeQuery.Scan) node.source())
+                                    .batch(data.get(table).changes().subList(from[table], to[table]));
+                    if (rows != null && rows.size() > 0) {
+                        inputs.add(new Dataflow.Input(node.index(), split(partition), rows));
+                    }
+                    dataflow.tables()
+                            .advance(
+                                    node.index(),
+                                    new SourceBatch(split(partition), from[table], to[table], null, List.of(), 0, 0));
                 }
-                dataflow.tables()
-                        .advance(node.index(), new SourceBatch(SPLIT, from[table], to[table], null, List.of(), 0, 0));
             }
             // A total over no rows is due by the clock.
             for (Dataflow.Staged staged : dataflow.runEpoch(epoch, epoch * TimeUnit.HOURS.toMillis(1), inputs)) {

@@ -40,14 +40,13 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The topic of a keyed feed as the log of a shared table. It decodes all columns, and notes for each row which of them were not stored or
+ * A compacted topic as the log of a shared table. It decodes all columns, and notes for each row which of them were not stored or
  * cannot be decoded. So a reader of the other columns gets the rows that it would have decoded itself.
  */
-final class FeedTableLog implements TableLog {
+final class TopicTableLog implements TableLog {
     private static final int MAX_DECODERS = 256;
 
-    private final TopicPartition partition;
-    private final String logId;
+    private final Map<String, String> logIds = new TreeMap<>();
     private final Object identity;
     private final SourceRequest request;
     private final RowType type;
@@ -67,19 +66,10 @@ final class FeedTableLog implements TableLog {
      * @param read a source of the topic whose readers have been created
      * @param sources makes one for a request with a single column of metadata
      */
-    FeedTableLog(
+    TopicTableLog(
             KafkaSource read, TableDefinition table, BiFunction<SourceRequest, EventMetadata, KafkaSource> sources) {
-        Set<String> splits = read.splitNames();
-        if (splits.size() != 1) {
-            throw new MillraceException(
-                    ErrorCode.OPTION,
-                    "the topic of table " + table.name() + " has " + splits.size() + " partitions",
-                    "Give the table that number as '" + FedOptions.PARTITIONS.key() + "'.",
-                    null);
-        }
-        this.partition = PartitionSplit.partitionOf(splits.iterator().next());
-        this.logId = Objects.requireNonNull(read.logId(split()));
-        this.identity = List.of(logId, read.request().table().options(), table.primaryKey());
+        read.splitNames().forEach(split -> logIds.put(split, Objects.requireNonNull(read.logId(split))));
+        this.identity = List.of(logIds, read.request().table().options(), table.primaryKey());
         this.type = table.physicalType();
         this.key = table.primaryKey().stream().mapToInt(type::getFieldIndex).toArray();
         this.sources = sources;
@@ -99,13 +89,8 @@ final class FeedTableLog implements TableLog {
     }
 
     @Override
-    public String logId() {
-        return logId;
-    }
-
-    @Override
-    public String split() {
-        return PartitionSplit.nameOf(partition);
+    public Map<String, String> logIds() {
+        return Collections.unmodifiableMap(logIds);
     }
 
     @Override
@@ -121,6 +106,8 @@ final class FeedTableLog implements TableLog {
     @Override
     public Source open() {
         KafkaSource opened = sources.apply(request, this::appendDefect);
+        opened.configureDecoders(EventDecoder::deletingUndecodableRows);
+        opened.useOneReader();
         source = opened;
         return opened;
     }
@@ -132,7 +119,9 @@ final class FeedTableLog implements TableLog {
             stored = headers.columnsOf(events, event);
         } catch (DecodeException e) {
             throw new MillraceException(
-                    ErrorCode.DATA, "offset " + events.offset(event) + " of " + split() + ": " + e.getMessage());
+                    ErrorCode.DATA,
+                    "offset " + events.offset(event) + " of " + PartitionSplit.nameOf(events.partition()) + ": "
+                            + e.getMessage());
         }
         if (stored != null && stored != lastColumns) {
             BitSet missing = new BitSet();
@@ -290,7 +279,8 @@ final class FeedTableLog implements TableLog {
     }
 
     @Override
-    public @Nullable DeadLetter deadLetter(TableEvents.Failure failure, BitSet columns) {
+    public @Nullable DeadLetter deadLetter(String split, TableEvents.Failure failure, BitSet columns) {
+        TopicPartition partition = PartitionSplit.partitionOf(split);
         RecordReader in = new RecordReader(failure.description());
         long millis = in.readOrdered();
         boolean hasKey = in.readBoolean();

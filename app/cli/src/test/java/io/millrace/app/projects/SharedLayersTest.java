@@ -1,0 +1,141 @@
+package io.millrace.app.projects;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.connect.kafka.ServedOptions;
+import io.millrace.kafka.ServedFormat;
+import io.millrace.testkit.Await;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Views over editable tables and over other views, which hold only positions in shared tables. */
+@Tag("slow")
+class SharedLayersTest {
+    private static final int ROWS = 10_000;
+
+    /** By name, its query. */
+    private final Map<String, String> views = new TreeMap<>();
+
+    @TempDir
+    private Path folder;
+
+    private Server server;
+
+    @AfterEach
+    void stop() throws Exception {
+        if (server != null) {
+            server.close();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void readersKeepNoCopyThroughChangesEditsRenamesAndKills(int partitions) throws Exception {
+        server = new Server(folder, 0);
+        // As on a cluster whose topics get so many by default.
+        server.admin()
+                .createTopics(List.of(ServedFormat.newTopic(
+                        ServedOptions.topic("by_note", Map.of()), true, Optional.of(partitions), Optional.empty())))
+                .all()
+                .get();
+        Files.writeString(
+                folder.resolve("orders.sql"),
+                "SET 'table.sql-dialect' = 'postgres'; CREATE TABLE orders (id bigint PRIMARY KEY, shop int, cents bigint, note text);");
+        Files.writeString(
+                folder.resolve("shops.sql"),
+                "SET 'table.sql-dialect' = 'postgres'; CREATE TABLE shops (id int PRIMARY KEY, town text);");
+        Await.until(
+                "the tables exist",
+                () -> server.ask("SELECT count(*) FROM orders, shops").equals("0"));
+        execute("INSERT INTO shops SELECT n, 'town ' || n % 3 FROM generate_series(2, 9) AS t(n)");
+        execute("INSERT INTO orders SELECT n, n % 7, n * 31 % 1000, 'note ' || n % 11 FROM generate_series(1, " + ROWS
+                + ") AS t(n)");
+        save("by_note", "SELECT note AS k, SUM(cents) AS v FROM orders GROUP BY note");
+        save(
+                "by_town",
+                "SELECT town AS k, COUNT(o.id) AS v FROM shops s LEFT JOIN orders o ON o.shop = s.id GROUP BY town");
+        save("costly", "SELECT note AS k, SUM(cents) AS v FROM orders WHERE cents > 300 GROUP BY note");
+        saveReadersOf("by_note");
+        awaitViews();
+        awaitSharedTables(3);
+
+        server.post("/api/pipelines/costly/stop");
+        Await.until(
+                "the view is stopped",
+                () -> server.get("/api/pipelines/costly").path("state").asText().equals("stopped"));
+        execute("UPDATE orders SET cents = cents + 400 WHERE id % 3 = 0");
+        execute("DELETE FROM orders WHERE id % 10 = 0");
+        server.post("/api/pipelines/costly/start");
+        save(
+                "by_town",
+                "SELECT town AS k, MAX(cents) + COUNT(*) AS v FROM shops s JOIN orders o ON o.shop = s.id GROUP BY town");
+        awaitViews();
+
+        execute("UPDATE orders SET note = NULL, shop = shop + 1 WHERE id % 5 = 1");
+        awaitViews();
+        execute("UPDATE orders SET cents = cents + 1 WHERE note IS NULL");
+        server.close();
+        server = new Server(folder, server.brokerPort());
+        awaitViews();
+
+        String query = views.remove("by_note");
+        Files.delete(folder.resolve("by_note.sql"));
+        save("note_totals", query);
+        saveReadersOf("note_totals");
+        awaitViews();
+        execute("UPDATE orders SET cents = 1400 - cents, note = 'note ' || id % 4");
+        awaitViews();
+        awaitSharedTables(3);
+        assertThat(server.log()).doesNotContain("error:", "from scratch");
+    }
+
+    /** The key of that view can be NULL. */
+    private void saveReadersOf(String view) throws IOException {
+        save("total", "SELECT MOD(v, 2) AS k, SUM(v) AS v FROM " + view + " GROUP BY MOD(v, 2)");
+        save(
+                "weighted",
+                "SELECT shop AS k, SUM(n.v) AS v FROM orders o LEFT JOIN " + view + " n ON n.k = o.note GROUP BY shop");
+    }
+
+    private void execute(String statement) {
+        assertThat(server.ask(statement)).isEmpty();
+    }
+
+    private void save(String view, String query) throws IOException {
+        views.put(view, query);
+        Files.writeString(folder.resolve(view + ".sql"), "CREATE MATERIALIZED VIEW " + view + " AS " + query + ";");
+    }
+
+    private void awaitViews() throws Exception {
+        for (Map.Entry<String, String> view : views.entrySet()) {
+            Await.until(view.getKey() + " equals its query", Server.LIMIT, () -> {
+                String rows = server.ask("SELECT k, v FROM " + view.getKey() + " ORDER BY 1");
+                return rows.contains("|") && rows.equals(server.ask(view.getValue() + " ORDER BY 1"));
+            });
+        }
+    }
+
+    private void awaitSharedTables(int count) throws Exception {
+        Await.until("each table is stored once, and no view has its rows", Server.LIMIT, () -> {
+            List<String> parts = server.get("/api/memory")
+                    .path("owners")
+                    .valueStream()
+                    .map(owner -> owner.path("part").asText())
+                    .toList();
+            return Collections.frequency(parts, "shared rows") == count
+                    && !parts.contains("ChangelogNormalize")
+                    && !parts.contains("Join");
+        });
+    }
+}
