@@ -519,10 +519,14 @@ public final class StateTransitions {
         });
     }
 
-    /** The same as {@link #discard} if that state has copies of tables that the version shares, as after an upgrade. */
+    /** Whether the state of a version has copies of tables that the version shares, as after an upgrade. */
+    public boolean hasCopies(String pipeline, PlannedScript script, PipelineRuntime runtime) {
+        return runtime.hasCopiesOfSharedTables(folderOf(pipeline, script), script);
+    }
+
+    /** The same as {@link #discard} if that state {@linkplain #hasCopies has copies}. */
     public void discardCopies(String pipeline, PlannedScript script, PipelineRuntime runtime) {
-        if (!states.id(script).equals(states.versions(pipeline).current())
-                && runtime.hasCopiesOfSharedTables(folderOf(pipeline, script), script)) {
+        if (!states.id(script).equals(states.versions(pipeline).current()) && hasCopies(pipeline, script, runtime)) {
             discard(pipeline, script);
         }
     }

@@ -9,7 +9,6 @@ import io.millrace.app.pipeline.StateTransitions;
 import io.millrace.app.pipeline.WarmingRun;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.engine.recovery.SavedState;
 import io.millrace.plan.OnChange;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.server.change.HeldVersions;
@@ -156,7 +155,7 @@ final class StoredPipelines implements VersionLifecycle.Pipelines<StoredFacts> {
             case RESTART -> {
                 notices.say(
                         name,
-                        SavedState.HAS_COPIES.equals(facts.inputChange())
+                        transitions.hasCopies(name, facts.last(), runtime)
                                 ? name
                                         + " is computed again from the topics of its tables, which it now shares with other views."
                                         + " Until it has caught up, reads get its last rows."
