@@ -4,7 +4,6 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -33,7 +32,7 @@ public final class PooledFile {
     private static final AtomicInteger PINNED = new AtomicInteger();
 
     private final ReentrantLock lock = new ReentrantLock();
-    private volatile Path path;
+    private final Path path;
     private volatile boolean wasUsed;
     private @Nullable RandomAccessFile file;
     private boolean isWritable;
@@ -72,16 +71,6 @@ public final class PooledFile {
             RandomAccessFile open = open(true);
             open.seek(position);
             open.write(bytes, 0, length);
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** Creates a hard link, by which it is opened from now on. */
-    public void relink(Path link) throws IOException {
-        lock.lock();
-        try {
-            path = Files.createLink(link, path);
         } finally {
             lock.unlock();
         }

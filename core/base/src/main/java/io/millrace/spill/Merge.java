@@ -18,7 +18,7 @@ final class Merge {
     private static final Logger LOG = LoggerFactory.getLogger(Merge.class);
 
     private static final int MIN_INPUTS = 4;
-    static final int MAX_INPUTS = 128;
+    private static final int MAX_INPUTS = 128;
 
     /** A merge holds a little over two bytes for each entry. */
     private static final int MAX_ENTRIES = 1 << 23;
@@ -36,7 +36,6 @@ final class Merge {
     private final List<BitSet> takenBefore;
     private final int entryCount;
     private final long nowMillis;
-    private final Copier copier;
     private final AtomicBoolean isStarted = new AtomicBoolean();
     private final CompletableFuture<@Nullable Run> result = new CompletableFuture<>();
     private volatile boolean isCancelled;
@@ -44,22 +43,7 @@ final class Merge {
     /** For each entry in the order in which it was read: its input, plus {@link #DROPPED} if it is not in the result. */
     private byte[] origins = {};
 
-    /** Gets the entries of all inputs in the order of their keys. */
-    interface Copier {
-        /** Returns whether the entry at the cursor adds one to the result. */
-        boolean copy(int input, RunCursor cursor, RunWriter writer) throws IOException;
-
-        /** About how many keys the result has, given the entries of all inputs. */
-        default long expectedKeys(int entries) {
-            return entries;
-        }
-
-        /** Writes what it has held back. */
-        default void flush(RunWriter writer) throws IOException {}
-    }
-
-    Merge(SpillFolder folder, RunStore.Sizes sizes, List<Run> inputs, long nowMillis, Copier copier) {
-        this.copier = copier;
+    Merge(SpillFolder folder, RunStore.Sizes sizes, List<Run> inputs, long nowMillis) {
         this.folder = folder;
         this.sizes = sizes;
         this.inputs = inputs;
@@ -70,7 +54,7 @@ final class Merge {
     }
 
     /** The smallest runs in ascending order, as many as one merge takes. */
-    static List<Run> smallest(List<Run> runs, long nowMillis) {
+    private static List<Run> smallest(List<Run> runs, long nowMillis) {
         List<Run> bySize = new ArrayList<>(runs);
         bySize.sort(Comparator.comparingLong(run -> run.liveBytes(nowMillis)));
         int count = 0;
@@ -151,7 +135,7 @@ final class Merge {
         SpillFile file = folder.create();
         Run written = null;
         try {
-            RunWriter writer = new RunWriter(file, sizes, copier.expectedKeys(entryCount));
+            RunWriter writer = new RunWriter(file, sizes, entryCount);
             written = copyEntries(writer) ? writer.finish() : null;
             return written;
         } finally {
@@ -169,11 +153,10 @@ final class Merge {
         CursorHeap heap = new CursorHeap(cursors);
         for (int read = 0; !heap.isEmpty() && !isCancelled; read++) {
             int input = heap.first();
-            boolean isKept = cursors[input].expiresAtMillis() > nowMillis && copier.copy(input, cursors[input], writer);
+            boolean isKept = cursors[input].expiresAtMillis() > nowMillis && cursors[input].copyTo(writer);
             origins[read] = (byte) (input | (isKept ? 0 : DROPPED));
             heap.advance();
         }
-        copier.flush(writer);
         return heap.isEmpty();
     }
 

@@ -18,7 +18,7 @@ final class Run {
     private final long latestExpiryMillis;
     private final BitSet taken = new BitSet(0);
     private int takenCount;
-    /** Null unless the file is that of {@link SharedRows}, and this run is what one reader holds of it. */
+    /** Null unless an earlier release wrote the file for several readers. */
     private @Nullable RowProjection projection;
 
     /** Null unless this process has written the file. */
@@ -40,23 +40,9 @@ final class Run {
         return file;
     }
 
-    int entryCount() {
-        return entryCount;
-    }
-
     @Nullable
     RowProjection projection() {
         return projection;
-    }
-
-    /** Another run of the same file, which is not retained for it. */
-    Run view(@Nullable RowProjection newProjection, BitSet gone) {
-        Run view = new Run(file, entryCount, earliestExpiryMillis, latestExpiryMillis);
-        view.projection = newProjection;
-        view.lastKey = lastKey;
-        view.taken.or(gone);
-        view.takenCount = gone.cardinality();
-        return view;
     }
 
     int liveCount() {
@@ -189,8 +175,10 @@ final class Run {
                 throw file.damaged("it has " + file.size() + " bytes instead of " + size, null);
             }
             Run run = new Run(file, in.readInt(), in.readLong(), in.readLong());
-            BitSet taken = BitSet.valueOf(LengthPrefixed.read(in));
-            return run.view(hasProjections && in.readBoolean() ? RowProjection.read(in) : null, taken);
+            run.taken.or(BitSet.valueOf(LengthPrefixed.read(in)));
+            run.takenCount = run.taken.cardinality();
+            run.projection = hasProjections && in.readBoolean() ? RowProjection.read(in) : null;
+            return run;
         } catch (IOException | RuntimeException e) {
             file.release();
             throw e;

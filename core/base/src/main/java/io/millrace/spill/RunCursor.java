@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Walks over the entries of a run that were not taken out. */
@@ -20,7 +19,7 @@ final class RunCursor {
     private final int entryCount;
     private final int readAheadBytes;
     /** Null if values are used as they are in the file. */
-    private final @Nullable UnaryOperator<byte[]> decoder;
+    private final @Nullable RowProjection projection;
 
     private byte[] buffer = {};
     private long bufferPosition;
@@ -42,7 +41,7 @@ final class RunCursor {
     private long expiresAtMillis;
 
     RunCursor(RunFile file, BitSet taken, int entryCount, int readAheadBytes, @Nullable RowProjection projection) {
-        this.decoder = projection == null ? null : projection.newDecoder();
+        this.projection = projection;
         this.file = file;
         this.taken = taken;
         this.entryCount = entryCount;
@@ -171,7 +170,7 @@ final class RunCursor {
 
     byte[] value() {
         byte[] value = Arrays.copyOfRange(entries, valueStart, valueStart + valueLength);
-        return decoder == null ? value : decoder.apply(value);
+        return projection == null ? value : projection.rowOf(value);
     }
 
     ColdStore.Entry entry() {
@@ -180,7 +179,7 @@ final class RunCursor {
 
     /** Returns whether the writer took the entry. */
     boolean copyTo(RunWriter writer) throws IOException {
-        if (decoder != null) {
+        if (projection != null) {
             byte[] value = value();
             return writer.add(key, keyLength, value, 0, value.length, expiresAtMillis);
         }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RunStore implements ColdStore {
     private static final int VERSION = 1;
-    /** Only written if a run is the file of {@link SharedRows}. */
+    /** Only written while a run has a {@link RowProjection}. */
     private static final int VERSION_WITH_PROJECTIONS = 2;
 
     private static final int BUFFERED_ENTRY_BYTES = 112;
@@ -44,31 +44,11 @@ final class RunStore implements ColdStore {
     /** @param bufferBytes entries are buffered until they take so much of the heap */
     record Sizes(int blockBytes, int blocksPerPage, int bufferBytes) {
         static final Sizes DEFAULT = new Sizes(1 << 11, 128, 1 << 18);
-
-        /** For a run that is mostly read in order: it is smaller, and cheaper to write. */
-        Sizes withLargeBlocks() {
-            return new Sizes(4 * blockBytes, blocksPerPage, bufferBytes);
-        }
     }
 
     RunStore(SpillFolder folder, Sizes sizes) {
         this.folder = folder;
         this.sizes = sizes;
-    }
-
-    /** It takes the runs over. */
-    RunStore(SpillFolder folder, Sizes sizes, List<Run> runs, List<Entry> buffered) {
-        this(folder, sizes);
-        this.runs.addAll(runs);
-        buffered.forEach(this::addToBuffer);
-    }
-
-    List<Run> runs() {
-        return List.copyOf(runs);
-    }
-
-    List<Entry> buffered() {
-        return List.copyOf(buffer.values());
     }
 
     @Override
@@ -278,8 +258,7 @@ final class RunStore implements ColdStore {
     private void startMerge() {
         List<Run> inputs = Merge.choose(runs, nowMillis, 4L * sizes.bufferBytes());
         if (!inputs.isEmpty()) {
-            Merge started =
-                    new Merge(folder, sizes, inputs, nowMillis, (input, cursor, writer) -> cursor.copyTo(writer));
+            Merge started = new Merge(folder, sizes, inputs, nowMillis);
             merge = started;
             runsSinceMerge = 0;
             started.start();

@@ -78,11 +78,6 @@ public final class SpillFile {
         return file.path();
     }
 
-    /** Gives it another directory entry in place of its own. The old one stays, for a snapshot that is just linking it. */
-    void relink(Path link) throws IOException {
-        file.relink(link);
-    }
-
     public SpillFile retain() {
         references.incrementAndGet();
         return this;

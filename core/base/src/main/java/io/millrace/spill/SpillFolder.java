@@ -149,20 +149,6 @@ public final class SpillFolder implements AutoCloseable {
         }
     }
 
-    /** Makes a file that is in this folder, which is about to be closed, belong to another one. */
-    void handOver(SpillFile file, SpillFolder other) {
-        Path own = directory;
-        Path target = other.directory;
-        if (own != null && target != null && file.path().startsWith(own)) {
-            try {
-                file.relink(Files.createDirectories(target).resolve(file.name()));
-                var unused = file.join(other.files);
-            } catch (IOException | UnsupportedOperationException e) {
-                LOG.debug("{} cannot be linked, so snapshots copy it.", file.path(), e);
-            }
-        }
-    }
-
     /** Copies a file of a snapshot that is not in the file system. */
     public SpillFile copy(String name, InputStream bytes) throws IOException {
         SpillFile file = create(name);

@@ -26,11 +26,6 @@ record DerivedFactory(
     }
 
     @Override
-    public List<String> copiedColumns() {
-        return base.copiedColumns();
-    }
-
-    @Override
     public void convertState(OperatorFactory from, List<Integer> calls, DataInput in, DataOutput out)
             throws IOException {
         base.convertState(from, calls, in, out);

@@ -86,14 +86,6 @@ public interface OperatorFactory {
         return new DerivedFactory(this, wrapper, emitsResult(), acceptsResults(), spills());
     }
 
-    /**
-     * If its state is a copy of its input, the name and type of each column; else empty. The {@linkplain Spillable#writeKeys record} of a key
-     * must then be just that row. The engine stores such rows once for all readers of a table.
-     */
-    default List<String> copiedColumns() {
-        return List.of();
-    }
-
     /** Whether state beyond the memory budget moves to disk. */
     default boolean spills() {
         return false;

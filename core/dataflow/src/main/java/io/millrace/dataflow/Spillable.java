@@ -5,9 +5,7 @@ import io.millrace.spill.RecordReader;
 import io.millrace.spill.RecordWriter;
 import io.millrace.state.ColdState;
 import io.millrace.state.KeyTable;
-import io.millrace.state.RowCodec;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An operator whose state is divided by key, so that keys can move to disk and back: see {@link OperatorFactory#spilling}. It only has to
@@ -50,14 +48,6 @@ public interface Spillable extends Operator {
     /** The processing time from which on nothing is left of a key, unless a row comes; Long.MAX_VALUE: never. */
     default long expiresAtMillis(int slot) {
         return Long.MAX_VALUE;
-    }
-
-    /**
-     * Null unless an epoch that only adds distinct new keys stores each row as its record, with this codec, and emits the same rows as insertions in
-     * {@link FullBatches}.
-     */
-    default @Nullable RowCodec copiedRows() {
-        return null;
     }
 
     /** Whether a key has to stay in memory. */

@@ -28,7 +28,6 @@ final class SpillingOperator implements Operator {
     static final int VERSION = 1;
 
     private final Supplier<Spillable> instances;
-    private final BulkInserts bulk = new BulkInserts();
     private ResidentKeys resident;
     private ColdState cold = ColdState.NONE;
     private @Nullable OperatorContext context;
@@ -64,19 +63,7 @@ final class SpillingOperator implements Operator {
 
     @Override
     public void process(int input, Batch batch, Output output) {
-        if (!bulk.tryHold(batch, operator(), cold)) {
-            processHeld(output);
-            processNow(input, batch, output);
-        }
-    }
 
-    private void processHeld(Output output) {
-        if (!bulk.isEmpty()) {
-            bulk.drain(batch -> processNow(0, batch, output));
-        }
-    }
-
-    private void processNow(int input, Batch batch, Output output) {
         if (operator() instanceof Spillable.WithTimers timed && timed.firesBeforeRows()) {
             advanceTime(context().watermark(), output);
         }
@@ -243,8 +230,6 @@ final class SpillingOperator implements Operator {
 
     @Override
     public void endEpoch(Output output) {
-        bulk.storeIfNew(operator(), cold, output);
-        processHeld(output);
         operator().endEpoch(output);
     }
 

@@ -18,7 +18,6 @@ import io.millrace.spill.RecordReader;
 import io.millrace.spill.RecordWriter;
 import io.millrace.state.KeyTable;
 import io.millrace.state.LongStateColumn;
-import io.millrace.state.RowCodec;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -48,7 +47,7 @@ public final class ChangelogNormalizeOperator implements Spillable {
     private int[] selected = {};
     private boolean[] passes = {};
 
-    private record Factory(List<String> copiedColumns, Supplier<Operator> operators) implements OperatorFactory {
+    private record Factory(Supplier<Operator> operators) implements OperatorFactory {
         @Override
         public Operator create() {
             return operators.get();
@@ -84,16 +83,9 @@ public final class ChangelogNormalizeOperator implements Spillable {
         int[] keys = Columns.toArray(node.uniqueKeys());
         Compiled<CompiledFilter> filter =
                 node.filterCondition() == null ? null : compiler.compileFilter(inputType, node.filterCondition());
-        // With a time to live, a record also has the time at which this reader got the row.
-        List<String> copied = StateTtl.isSet(node)
-                ? List.of()
-                : inputType.getFields().stream()
-                        .map(field -> field.getName() + " " + field.getType().getTypeRoot())
-                        .toList();
-        return new Factory(
-                        copied,
-                        () -> new ChangelogNormalizeOperator(
-                                node, inputType, keys, filter == null ? null : filter.newInstance(), timeColumn))
+
+        return new Factory(() -> new ChangelogNormalizeOperator(
+                        node, inputType, keys, filter == null ? null : filter.newInstance(), timeColumn))
                 .spilling()
                 .emittingResult(!StateTtl.isSet(node))
                 .acceptingResults(!StateTtl.isSet(node) && !Volatility.readsArrival(List.of(), node.filterCondition()));
@@ -209,11 +201,6 @@ public final class ChangelogNormalizeOperator implements Spillable {
     @Override
     public void emitResult(Output output) {
         rows.emitAll(output);
-    }
-
-    @Override
-    public @Nullable RowCodec copiedRows() {
-        return filter == null && timeColumn < 0 && !rows.expires() ? rows.rows().codec() : null;
     }
 
     @Override

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The part of one operator instance's state that is on disk. It has no store until something is evicted. */
@@ -40,11 +39,9 @@ public final class ColdState implements AutoCloseable {
     private final Sizes sizes;
     private List<ColdStore.Entry> pending = new ArrayList<>();
     private long pendingBytes;
-    private Function<SpillFolder, ColdStore> opener = ColdStore::in;
     private @Nullable ColdStore store;
     private long nextId = 1;
     private boolean isEvicting;
-    private boolean isLoading;
 
     /** Null except during a split. */
     private @Nullable ColdState parent;
@@ -82,28 +79,13 @@ public final class ColdState implements AutoCloseable {
         return store != null;
     }
 
-    /** Whether new keys would be evicted at once, so that they may go straight to the store. */
-    public boolean isLoading() {
-        return isLoading;
-    }
-
-    /** Only for an instance that can evict. Between epochs. */
-    public void setLoading(boolean newIsLoading) {
-        isLoading = newIsLoading;
-    }
-
-    /** Replaces the private store, before that is used. */
-    public void openStoreWith(Function<SpillFolder, ColdStore> newOpener) {
-        opener = newOpener;
-    }
-
     public ColdStore store() {
         ColdStore known = store;
         if (known == null) {
             if (folder == null) {
                 throw new IllegalStateException("this instance has no place to spill to");
             }
-            known = opener.apply(folder);
+            known = ColdStore.in(folder);
             store = known;
         }
         return known;

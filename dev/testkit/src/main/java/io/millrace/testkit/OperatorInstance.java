@@ -199,7 +199,6 @@ final class OperatorInstance implements OperatorContext {
         operator.endEpoch(output);
         if (keptFraction != null && operator.eviction() != Operator.Eviction.NEVER) {
             operator.evict(keptFraction.getAsDouble());
-            cold.setLoading(true);
         }
         if (outputWatermark() < before) {
             throw new AssertionError("the output's watermark goes back from " + before + " to " + outputWatermark());

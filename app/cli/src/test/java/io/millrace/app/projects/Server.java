@@ -51,7 +51,7 @@ final class Server implements AutoCloseable {
 
     /** Whether the commit log is trimmed after every export, so that recoveries depend on the topics. */
     private static final boolean TRIMS_LOG = Boolean.getBoolean("oracle.trim");
-    /** Whether all state is evicted after every epoch, so that even the readers of small tables share their rows. */
+    /** Whether all state is evicted after every epoch. */
     private static final boolean SPILLS = Boolean.getBoolean("oracle.spill");
 
     /** Whether the broker is outside the server's process, so that tables are written in Kafka transactions. It stops after the server. */

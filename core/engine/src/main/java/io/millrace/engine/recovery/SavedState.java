@@ -46,9 +46,6 @@ public record SavedState(
         long arrived,
         boolean hasLost) {
 
-    /** Why a pipeline that shares its tables does not resume from the state of an earlier release or of a job. Nothing is wrong with that. */
-    public static final String HAS_COPIES = "its state has copies of tables that are shared here";
-
     private static final Logger LOG = LoggerFactory.getLogger(SavedState.class);
 
     /** Gets the first parts of a snapshot. */

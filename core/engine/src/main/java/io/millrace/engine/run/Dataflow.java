@@ -236,7 +236,7 @@ public final class Dataflow implements AutoCloseable {
                 leftOut,
                 memory,
                 watch,
-                stateMemory.add(graph, node, id, operator),
+                stateMemory.add(node, operator),
                 () -> keepsAnswers,
                 tables);
     }
@@ -478,7 +478,6 @@ public final class Dataflow implements AutoCloseable {
     void spillBeside(StateFolder folder) {
         SpilledFiles files = folder.spilledFiles();
         files.attach(stateMemory.folder());
-        files.project().ifPresent(stateMemory.rowCaches()::shareWithin);
         files.project().ifPresent(tables::storeIn);
         parts.findFiles(name -> files.open(name, stateMemory.folder()));
     }

@@ -38,6 +38,9 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
     /** Epochs wait for so long at most while parts of a snapshot are taken, unless a single part takes longer. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
 
+    /** A snapshot that would be premature is considered again after so long. */
+    private static final long POSTPONE_MILLIS = 4_000;
+
     /** How often a snapshot that waits for the disk or for the sinks is looked at while no epoch runs. */
     private static final long LOOK_MILLIS = 10;
 
@@ -193,7 +196,7 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
             StateSettings settings, Graph graph, Dataflow dataflow, Map<Integer, Long> remembered, SinkHolds holds)
             throws InterruptedException {
         if (SavedState.hasOtherNodes(settings.folder(), graph.keys(), graph.cursorKeys())) {
-            ReplayCheck.rebuildIfPossible(graph, SavedState.HAS_COPIES);
+            ReplayCheck.rebuildIfPossible(graph, "its state has copies of tables that are shared here");
         }
         SavedState saved = SavedState.find(
                 settings.folder(), graph.keys(), holds.forRecovery(remembered), new SourceInputs(graph));
@@ -478,14 +481,11 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
 
     /** When {@link #betweenEpochs} is to be called though no epoch is due. */
     long nextTimerMillis() {
-        return Math.min(
-                (snapshot != null && !isCapturePaused()) || hasNews() ? nextSnapshotMillis : Long.MAX_VALUE,
-                dataflow.stateMemory().rowCaches().nextSweepMillis());
+        return (snapshot != null && !isCapturePaused()) || hasNews() ? nextSnapshotMillis : Long.MAX_VALUE;
     }
 
     /** Takes some of the state, if that is due. */
     void betweenEpochs(long nowMillis) {
-        dataflow.stateMemory().sweep(nowMillis);
         dataflow.stateMemory().relieve();
         if (nextSnapshotMillis == Long.MIN_VALUE) {
             beganMillis = nowMillis;
@@ -500,7 +500,7 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
                 && isSnapshotDue(nowMillis)
                 && isPremature(nowMillis)
                 && (nowMillis - beganMillis) / MAX_INTERVALS_APART < settings.snapshotIntervalMillis()) {
-            nextSnapshotMillis = nowMillis + Math.min(settings.snapshotIntervalMillis(), RowCaches.SWEEP_MILLIS);
+            nextSnapshotMillis = nowMillis + Math.min(settings.snapshotIntervalMillis(), POSTPONE_MILLIS);
         }
         if (slots != null && !hasSlot && rowsSinceSnapshot < MANY_ROWS && isSnapshotDue(nowMillis)) {
             hasSlot = true;
@@ -528,12 +528,12 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
     }
 
     /**
-     * During a load, a snapshot is outdated at once, and keeps files on the disk that merges replace. After little work, it costs more than it saves. But
+     * During a load, a snapshot is outdated at once. After little work, it costs more than it saves. But
      * only a snapshot tells a pipeline with a mirror that another machine has taken over.
      */
     private boolean isPremature(long nowMillis) {
         StateKeeper.Saved last = keeper.last();
-        return dataflow.stateMemory().rowCaches().isUnsettled()
+        return isLoading()
                 || (last != null
                         && !settings.folder().hasMirror()
                         && rowsSinceSnapshot < MANY_ROWS
@@ -546,7 +546,7 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
     }
 
     private boolean isLoading() {
-        return dataflow.stateMemory().rowCaches().isLoading();
+        return dataflow.stateMemory().isFirstLoad();
     }
 
     private boolean isSnapshotDue(long nowMillis) {

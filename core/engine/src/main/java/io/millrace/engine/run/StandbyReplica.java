@@ -142,7 +142,6 @@ public final class StandbyReplica implements AutoCloseable {
     }
 
     private void step(SnapshotExtent restored) throws Exception {
-        dataflow.stateMemory().sweep(System.currentTimeMillis());
         if (pending.isEmpty()) {
             List<EpochRecord> arrived = folder.takeArrived();
             arrived.forEach(ends::add);

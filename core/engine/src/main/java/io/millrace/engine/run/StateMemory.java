@@ -1,7 +1,6 @@
 package io.millrace.engine.run;
 
 import io.millrace.dataflow.Operator;
-import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
 import io.millrace.spill.MemoryBudget;
 import io.millrace.spill.SpillFolder;
@@ -49,12 +48,12 @@ final class StateMemory implements AutoCloseable {
     private final String pipeline;
     private final SpillFolder folder = new SpillFolder();
     private final Map<Integer, Node> nodes = new TreeMap<>();
-    private final RowCaches rowCaches = new RowCaches();
     private MemoryBudget budget = MemoryBudget.ofProcess();
     private final BatchStore batches = new BatchStore(folder, budget.waitingRows());
     private MemoryBudget.@Nullable Account inFlight;
     private long inputBytes;
     private volatile boolean isLoading;
+    private boolean isFirstLoad;
     private volatile boolean isPressed;
     private volatile Runnable onPressure = () -> {};
 
@@ -87,7 +86,7 @@ final class StateMemory implements AutoCloseable {
         if (isLoading != (bytes > 0)) {
             isLoading = bytes > 0;
             nodes.values().forEach(Node::updateWeight);
-            rowCaches.setLoading(isLoading && isCatchingUp);
+            isFirstLoad = isLoading && isCatchingUp;
         }
         reportInFlight();
     }
@@ -112,21 +111,14 @@ final class StateMemory implements AutoCloseable {
         onPressure = wake;
     }
 
-    RowCaches rowCaches() {
-        return rowCaches;
+    /** Whether a large step runs in a pipeline that has not caught up yet. Between epochs. */
+    boolean isFirstLoad() {
+        return isFirstLoad;
     }
 
-    /** See {@link RowCaches#sweep}. */
-    void sweep(long nowMillis) {
-        if (rowCaches.sweep(nowMillis)) {
-            measureAll();
-        }
-    }
-
-    Share add(Graph graph, GraphNode node, InstanceId id, Operator operator) {
+    Share add(GraphNode node, Operator operator) {
         Node ofNode = nodes.computeIfAbsent(node.index(), index -> new Node(node));
         Share share = new Share(ofNode, operator);
-        share.cache = rowCaches.add(graph, node, id, operator, share.cold);
         ofNode.shares.add(share);
         return share;
     }
@@ -155,11 +147,9 @@ final class StateMemory implements AutoCloseable {
         }
     }
 
-    /** Whether any state is on disk, apart from the rows of tables. Between epochs. */
+    /** Whether any state is on disk. Between epochs. */
     boolean hasSpilled() {
-        return nodes.values().stream()
-                .flatMap(node -> node.shares.stream())
-                .anyMatch(share -> share.cache == null && share.cold.isUsed());
+        return nodes.values().stream().flatMap(node -> node.shares.stream()).anyMatch(share -> share.cold.isUsed());
     }
 
     /** What cannot move to disk, or has not although it exceeds the whole budget. */
@@ -253,7 +243,6 @@ final class StateMemory implements AutoCloseable {
         private final Node node;
         private final Operator operator;
         private final ColdState cold = new ColdState(folder, ColdState.Sizes.DEFAULT);
-        private RowCaches.@Nullable Cache cache;
         private Operator.Eviction eviction = Operator.Eviction.NEVER;
         private long bytes;
         private long diskBytes;
@@ -296,9 +285,6 @@ final class StateMemory implements AutoCloseable {
         /** Its instance is removed. Between epochs. */
         void release() {
             node.shares.remove(this);
-            if (cache != null) {
-                cache.release();
-            }
             node.change(-bytes, eviction == Operator.Eviction.NEVER, -diskBytes);
             cold.close();
         }
@@ -308,9 +294,6 @@ final class StateMemory implements AutoCloseable {
         }
 
         void afterBatch(int rows) {
-            if (cache != null) {
-                cache.afterBatch(rows);
-            }
             unmeasuredRows += cold.isUsed() ? (long) rows * SPILLED_ROW_WEIGHT : rows;
             if (eviction == Operator.Eviction.BETWEEN_BATCHES) {
                 afterEpoch();
@@ -318,16 +301,10 @@ final class StateMemory implements AutoCloseable {
         }
 
         void afterRestore() {
-            if (cache != null) {
-                cache.fit();
-            }
             fit();
         }
 
         void afterEpoch() {
-            if (cache != null) {
-                cache.afterEpoch();
-            }
             if (eviction == Operator.Eviction.NEVER) {
                 return;
             } else if (budget.limitBytes() < MIN_BUDGET_BYTES) { // nothing fits

@@ -112,12 +112,6 @@ final class StepAdmission {
         return null;
     }
 
-    /** Whether a pipeline that has not caught up since its start runs a step, or waits for its turn. */
-    synchronized boolean hasLoads() {
-        long now = clockNanos.getAsLong();
-        return tickets.stream().anyMatch(ticket -> !ticket.hasCaughtUp && ticket.isActive(now));
-    }
-
     private synchronized void remove(Ticket ticket) {
         tickets.remove(ticket);
         ticket.isAdmitted = false;
