@@ -125,7 +125,7 @@ public final class ReadersBench {
         ProcessTrees process = new ProcessTrees(Map.of("Millrace", server.process()));
         long beforeMillis = StackResult.sum(process.cpuMillis());
         write(server, cents, rows / 5, sums);
-        TimeUnit.SECONDS.sleep(REST.toSeconds()); // snapshots and evictions count
+        TimeUnit.SECONDS.sleep(REST.toSeconds()); // snapshots count
         double cpuSeconds = (StackResult.sum(process.cpuMillis()) - beforeMillis) / 1e3;
 
         awaitTotals(server, cents, addViews(project, "joins", "region + #", "orders JOIN shops USING (shop)"));
