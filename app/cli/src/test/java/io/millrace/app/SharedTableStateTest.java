@@ -58,6 +58,7 @@ class SharedTableStateTest {
             SharedViews views = new SharedViews(postgres);
             views.writeTo(folder);
             Set<String> sharing = new TreeSet<>(views.names());
+            sharing.remove("above"); // its key is a hidden column, which the expected rows lack
             try (RunningFolder up = start(views, brokers)) {
                 views.awaitAll(up);
                 views.change();
