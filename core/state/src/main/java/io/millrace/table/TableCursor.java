@@ -292,7 +292,7 @@ public final class TableCursor {
      */
     public void move(LongUnaryOperator positions) {
         isMoved = true;
-        base = positions.applyAsLong(base);
+        base = 0; // it is not located in the copy; if it had hidden a row, the count differs
         position = positions.applyAsLong(position);
     }
 }

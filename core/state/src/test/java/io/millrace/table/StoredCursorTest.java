@@ -80,6 +80,21 @@ class StoredCursorTest {
     }
 
     @Test
+    void aLateStarterMovesByItsPositionAlone() throws IOException {
+        TableCursor cursor = restored(SAMPLE.replace("67" + "0000000000000000", "67" + "0000000000000004"));
+        cursor.move(position -> {
+            assertThat(position)
+                    .as("the only offset that is located in the copy")
+                    .isEqualTo(5);
+            return position;
+        });
+        try (SharedTable table = table(0x2000)) {
+            assertThat(cursor.tryAttach(table, "new")).isTrue();
+            assertThat(cursor.verify()).isTrue();
+        }
+    }
+
+    @Test
     void inACopyItStillNeedsAsManyRows() throws IOException {
         TableCursor cursor = restored(SAMPLE);
         cursor.move(position -> Math.min(position, 1));
