@@ -29,6 +29,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -184,6 +185,19 @@ final class Server implements AutoCloseable {
 
     JsonNode get(String path) throws Exception {
         return send(request(path));
+    }
+
+    void awaitSharedTables(int count) throws Exception {
+        Await.until("each table is stored once, and no view has its rows", LIMIT, () -> {
+            List<String> parts = get("/api/memory")
+                    .path("owners")
+                    .valueStream()
+                    .map(owner -> owner.path("part").asText())
+                    .toList();
+            return Collections.frequency(parts, "shared rows") == count
+                    && !parts.contains("ChangelogNormalize")
+                    && !parts.contains("Join");
+        });
     }
 
     int statusOf(String path) throws Exception {

@@ -8,7 +8,6 @@ import io.millrace.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,7 +67,7 @@ class SharedLayersTest {
         save("costly", "SELECT note AS k, SUM(cents) AS v FROM orders WHERE cents > 300 GROUP BY note");
         saveReadersOf("by_note");
         awaitViews();
-        awaitSharedTables(3);
+        server.awaitSharedTables(3);
 
         server.post("/api/pipelines/costly/stop");
         Await.until(
@@ -96,7 +95,7 @@ class SharedLayersTest {
         awaitViews();
         execute("UPDATE orders SET cents = 1400 - cents, note = 'note ' || id % 4");
         awaitViews();
-        awaitSharedTables(3);
+        server.awaitSharedTables(3);
         assertThat(server.log()).doesNotContain("error:", "from scratch");
     }
 
@@ -124,18 +123,5 @@ class SharedLayersTest {
                 return rows.contains("|") && rows.equals(server.ask(view.getValue() + " ORDER BY 1"));
             });
         }
-    }
-
-    private void awaitSharedTables(int count) throws Exception {
-        Await.until("each table is stored once, and no view has its rows", Server.LIMIT, () -> {
-            List<String> parts = server.get("/api/memory")
-                    .path("owners")
-                    .valueStream()
-                    .map(owner -> owner.path("part").asText())
-                    .toList();
-            return Collections.frequency(parts, "shared rows") == count
-                    && !parts.contains("ChangelogNormalize")
-                    && !parts.contains("Join");
-        });
     }
 }

@@ -7,8 +7,6 @@ import io.millrace.testkit.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -73,7 +71,7 @@ class SharedTablesTest {
 
     @Test
     void aTableIsStoredOnceThroughStopsEditsAndKills() throws Exception {
-        awaitOneCopyOf(2);
+        server.awaitSharedTables(2);
         server.post("/api/pipelines/by_region/stop");
         Await.until(
                 "the view is stopped",
@@ -91,11 +89,11 @@ class SharedTablesTest {
                 "by_shop",
                 "SELECT s.id AS k, count(o.id) AS v FROM shops s LEFT JOIN orders o ON o.shop = s.id AND o.cents > 900 GROUP BY 1");
         awaitViews();
-        awaitOneCopyOf(2);
+        server.awaitSharedTables(2);
 
         postgres.execute("UPDATE shops SET region = region + 1 WHERE id % 2 = 0; DELETE FROM orders WHERE shop < 7");
         restartAround("DELETE FROM shops WHERE id = 50; UPDATE orders SET shop = 95 WHERE id % 101 = 0");
-        awaitOneCopyOf(2);
+        server.awaitSharedTables(2);
         assertThat(server.log()).doesNotContain("error:", "from scratch");
     }
 
@@ -136,7 +134,7 @@ class SharedTablesTest {
         postgres.execute("UPDATE visits SET shop = shop + 1 WHERE id % 2 = 0; DELETE FROM visits WHERE id % 9 = 0");
         awaitViews();
         restartAround("UPDATE visits SET shop = 0 WHERE id % 5 = 0");
-        awaitOneCopyOf(3);
+        server.awaitSharedTables(3);
         assertThat(server.log()).doesNotContain("error:", "from scratch");
     }
 
@@ -209,18 +207,5 @@ class SharedTablesTest {
                     () -> server.ask(digest.formatted("SELECT * FROM " + view.getKey()))
                             .equals(expected));
         }
-    }
-
-    private void awaitOneCopyOf(int tables) throws Exception {
-        Await.until("each table is stored once, and no view has its rows", Server.LIMIT, () -> {
-            List<String> parts = server.get("/api/memory")
-                    .path("owners")
-                    .valueStream()
-                    .map(owner -> owner.path("part").asText())
-                    .toList();
-            return Collections.frequency(parts, "shared rows") == tables
-                    && !parts.contains("ChangelogNormalize")
-                    && !parts.contains("Join");
-        });
     }
 }
