@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The log of a keyed table, from which a shared copy of the table is made. It outlives the source that has given it. */
 public interface TableLog {
-    /** Equal for logs that have the same splits and events, and decode a column of the same name and type alike. */
+    /** Equal for logs that have the same splits and events, and decode a column of the same name and type alike. So is its text, in any process. */
     Object identity();
 
     /** By split, its {@link Source#logId}. No key is in two splits. */

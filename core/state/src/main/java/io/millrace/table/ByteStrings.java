@@ -4,6 +4,9 @@ import io.millrace.data.BytesColumn;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.spill.PageFile;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -91,5 +94,19 @@ final class ByteStrings {
             bytes.getBytes(start, values, offsets[first], offsets[next] - offsets[first]);
         }
         return new BytesColumn(values, offsets, nulls, found.length);
+    }
+
+    void write(DataOutput out) throws IOException {
+        out.writeLong(end);
+        out.writeInt(maxLength);
+        places.write(out);
+        bytes.write(out);
+    }
+
+    void read(DataInput in) throws IOException {
+        end = in.readLong();
+        maxLength = in.readInt();
+        places.read(in);
+        bytes.read(in);
     }
 }

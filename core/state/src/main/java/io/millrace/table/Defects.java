@@ -1,5 +1,8 @@
 package io.millrace.table;
 
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -32,5 +35,25 @@ final class Defects {
             has[state] = state != RowLog.DELETED && !all[state].columns().intersects(columns);
         }
         return has;
+    }
+
+    void write(DataOutput out) throws IOException {
+        TableChange.Defect[] all = byState;
+        out.writeInt(all.length);
+        for (TableChange.Defect defect : Arrays.copyOfRange(all, RowLog.DELETED + 1, all.length)) {
+            byte[] columns = defect.columns().toByteArray();
+            out.writeInt(columns.length);
+            out.write(columns);
+            out.writeBoolean(defect.hasKey());
+        }
+    }
+
+    /** It has to be new, so that the defects get their former states. */
+    void read(DataInput in) throws IOException {
+        for (int left = in.readInt() - byState.length; left > 0; left--) {
+            byte[] columns = new byte[in.readInt()];
+            in.readFully(columns);
+            var unused = stateOf(new TableChange.Defect(BitSet.valueOf(columns), in.readBoolean()));
+        }
     }
 }

@@ -1,7 +1,11 @@
 package io.millrace.table;
 
 import io.millrace.spill.PageFile;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,6 +22,10 @@ final class Generation implements AutoCloseable {
     private final RowType type;
     private final Defects defects;
     private final Map<IndexKey, TableIndex> indexes = new ConcurrentHashMap<>();
+
+    /** Indexes that were read, and whose readers have not come back yet. They stay until the next generation. */
+    private final Set<IndexKey> unclaimed = new HashSet<>();
+
     private final AtomicInteger users = new AtomicInteger(1);
 
     Generation(RowType type, int[] key, Defects defects, Path directory) {
@@ -42,8 +50,9 @@ final class Generation implements AutoCloseable {
 
     /** Drops all other indexes, which nobody may be reading. */
     void retainIndexes(Set<IndexKey> wanted) {
+        unclaimed.removeAll(wanted);
         for (IndexKey key : List.copyOf(indexes.keySet())) {
-            if (!wanted.contains(key)) {
+            if (!wanted.contains(key) && !unclaimed.contains(key)) {
                 Objects.requireNonNull(indexes.remove(key)).clear();
             }
         }
@@ -79,6 +88,36 @@ final class Generation implements AutoCloseable {
     TableIndex index(IndexKey key) {
         TableIndex index = indexes.get(key);
         return index != null && index.isReady() ? index : null;
+    }
+
+    /** An index of an expression has no name to be found by, and is left out. */
+    void write(DataOutput out) throws IOException {
+        log.write(out);
+        List<IndexKey> keys = indexes.keySet().stream()
+                .filter(key -> key.computation() == null && index(key) != null && !unclaimed.contains(key))
+                .toList();
+        out.writeInt(keys.size());
+        for (IndexKey key : keys) {
+            out.writeInt(key.columns().size());
+            for (String column : key.columns()) {
+                out.writeUTF(column);
+            }
+            Objects.requireNonNull(index(key)).write(out);
+        }
+    }
+
+    /** It has to be empty. */
+    void read(DataInput in) throws IOException {
+        log.read(in);
+        for (int left = in.readInt(); left > 0; left--) {
+            String[] columns = new String[in.readInt()];
+            for (int i = 0; i < columns.length; i++) {
+                columns[i] = in.readUTF();
+            }
+            IndexKey key = new IndexKey(List.of(columns), null);
+            indexes.computeIfAbsent(key, this::newIndex).read(in);
+            unclaimed.add(key);
+        }
     }
 
     /** The caller closes it. */

@@ -6,6 +6,9 @@ import io.millrace.data.Hashing;
 import io.millrace.data.IntColumn;
 import io.millrace.data.LongColumn;
 import io.millrace.spill.PageFile;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
 
 /**
  * A hash table from the hashes of keys to the first entries of their lists. Consecutive integer keys get neighboring buckets, so a table that
@@ -136,5 +139,17 @@ final class HashHeads {
 
     void clear() {
         buckets.clear();
+    }
+
+    void write(DataOutput out) throws IOException {
+        out.writeInt(bits);
+        out.writeLong(size);
+        buckets.write(out);
+    }
+
+    void read(DataInput in) throws IOException {
+        bits = in.readInt();
+        size = in.readLong();
+        buckets.read(in);
     }
 }

@@ -1,6 +1,9 @@
 package io.millrace.table;
 
 import io.millrace.spill.PageFile;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -9,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 final class Pages {
     private static final ByteBuffer ZEROS = PageFile.zeros();
     private static final int OFFSET_MASK = PageFile.PAGE_BYTES - 1;
+
+    private static final int NO_MORE_PAGES = -1;
 
     private final PageFile file;
     private ByteBuffer[] pages = {};
@@ -171,6 +176,27 @@ final class Pages {
             }
         }
         pages = new ByteBuffer[0];
+    }
+
+    void write(DataOutput out) throws IOException {
+        byte[] bytes = new byte[PageFile.PAGE_BYTES];
+        for (int page = 0; page < pages.length; page++) {
+            if (isAllocated((long) page << PageFile.PAGE_BITS)) {
+                pages[page].get(0, bytes);
+                out.writeInt(page);
+                out.write(bytes);
+            }
+        }
+        out.writeInt(NO_MORE_PAGES);
+    }
+
+    /** It has to be empty. */
+    void read(DataInput in) throws IOException {
+        byte[] bytes = new byte[PageFile.PAGE_BYTES];
+        for (int page = in.readInt(); page != NO_MORE_PAGES; page = in.readInt()) {
+            in.readFully(bytes);
+            allocate(page).put(0, bytes);
+        }
     }
 
     private ByteBuffer page(long position) {

@@ -5,6 +5,9 @@ import io.millrace.data.Column;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.spill.PageFile;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -336,5 +339,45 @@ final class RowLog {
             row = previous(row);
         }
         return row;
+    }
+
+    void write(DataOutput out) throws IOException {
+        out.writeInt(size);
+        out.writeInt(liveRows);
+        out.writeInt(usualState);
+        for (RowSum sum : sums.subList(1, sums.size())) {
+            out.writeLong(sum.rows());
+            out.writeLong(sum.checksum());
+        }
+        for (StoredColumn column : columns) {
+            column.write(out);
+        }
+        for (Pages array : arrays()) {
+            array.write(out);
+        }
+        failures.write(out);
+        slots.write(out);
+    }
+
+    /** It has to be empty. */
+    void read(DataInput in) throws IOException {
+        size = in.readInt();
+        liveRows = in.readInt();
+        usualState = in.readInt();
+        while (sums.size() <= size / RowSum.STEP_ROWS) {
+            sums.add(new RowSum(in.readLong(), in.readLong()));
+        }
+        for (StoredColumn column : columns) {
+            column.read(in);
+        }
+        for (Pages array : arrays()) {
+            array.read(in);
+        }
+        failures.read(in);
+        slots.read(in);
+    }
+
+    private List<Pages> arrays() {
+        return List.of(offsets, fingerprints, states, toPrevious, toNext, toSlot, unchanged, toNewest, collisions);
     }
 }

@@ -3,6 +3,9 @@ package io.millrace.table;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.Limits;
 import io.millrace.data.MillraceException;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -18,10 +21,12 @@ import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of a keyed table as of each recent offset of its log, for any number of {@link TableCursor}s. It is a cache of that log, and is not
- * durable. One thread, the writer, appends events, and in between builds indexes and compacts the table in small steps.
+ * The rows of a keyed table as of each recent offset of its log, for any number of {@link TableCursor}s. It is a cache of that log. One thread, the writer, appends events, and in between builds indexes and compacts the table in small steps.
  */
 public final class SharedTable implements AutoCloseable {
+    /** Of the bytes that {@link #write} gives. Those of another version are not read. */
+    public static final int VERSION = 1;
+
     /** The versions that a cursor has needed stay for so many events after it has closed, since its pipeline usually comes back. */
     static final long LINGERING_EVENTS = 1_000_000;
 
@@ -250,6 +255,22 @@ public final class SharedTable implements AutoCloseable {
             throw new MillraceException(ErrorCode.UNAVAILABLE, "the wait for an index was interrupted", null, e);
         }
         return pin();
+    }
+
+    /** For the writer. The bytes are only for a machine with the same byte order. */
+    public void write(DataOutput out) throws IOException {
+        out.writeLong(horizon());
+        defects.write(out);
+        wideColumns.write(out);
+        written().write(out);
+    }
+
+    /** Fills a new table of the same type, before it has a cursor. Its rows count once it is {@linkplain #advanceTo advanced} to its former end. */
+    public synchronized void read(DataInput in) throws IOException {
+        horizon = in.readLong();
+        defects.read(in);
+        wideColumns.read(in);
+        current.read(in);
     }
 
     /** For the writer. */

@@ -13,6 +13,9 @@ import io.millrace.spill.PageFile;
 import io.millrace.spill.RecordReader;
 import io.millrace.spill.RecordWriter;
 import io.millrace.state.RowCodec;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
 import java.util.List;
 import org.apache.flink.table.data.TimestampData;
 import org.apache.flink.table.types.logical.LogicalType;
@@ -178,5 +181,19 @@ final class StoredColumn {
     /** No {@link #length} is greater. */
     int maxLength() {
         return strings.maxLength();
+    }
+
+    void write(DataOutput out) throws IOException {
+        nulls.write(out);
+        ints.write(out);
+        longs.write(out);
+        strings.write(out);
+    }
+
+    void read(DataInput in) throws IOException {
+        nulls.read(in);
+        ints.read(in);
+        longs.read(in);
+        strings.read(in);
     }
 }

@@ -3,6 +3,9 @@ package io.millrace.table;
 import io.millrace.data.Batch;
 import io.millrace.data.Column;
 import io.millrace.data.Limits;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.function.Function;
@@ -103,5 +106,21 @@ final class TableIndex {
     void clear() {
         heads.clear();
         entries.clear();
+    }
+
+    /** It has to be ready. */
+    void write(DataOutput out) throws IOException {
+        out.writeInt(entryCount);
+        heads.write(out);
+        entries.write(out);
+    }
+
+    /** Called after the log was read. */
+    void read(DataInput in) throws IOException {
+        entryCount = in.readInt();
+        heads.read(in);
+        entries.read(in);
+        indexedRows = log.size();
+        isReady = true;
     }
 }

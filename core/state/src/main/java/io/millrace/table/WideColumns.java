@@ -3,6 +3,9 @@ package io.millrace.table;
 import io.millrace.data.Batch;
 import io.millrace.data.Column;
 import io.millrace.data.NullColumns;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
 import java.util.BitSet;
 import java.util.stream.IntStream;
 import org.apache.flink.table.types.logical.RowType;
@@ -50,5 +53,22 @@ final class WideColumns {
             }
         }
         return batch.withColumns(columns);
+    }
+
+    /** Which columns are needed is not written: their readers say so again. */
+    synchronized void write(DataOutput out) throws IOException {
+        out.writeLong(rows);
+        for (int column = 0; column < bytes.length; column++) {
+            out.writeLong(bytes[column]);
+            out.writeBoolean(dropped.get(column));
+        }
+    }
+
+    synchronized void read(DataInput in) throws IOException {
+        rows = in.readLong();
+        for (int column = 0; column < bytes.length; column++) {
+            bytes[column] = in.readLong();
+            dropped.set(column, in.readBoolean());
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.millrace.data.Batch;
 import io.millrace.data.BatchBuilder;
@@ -13,6 +14,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -24,6 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.flink.table.data.StringData;
@@ -189,7 +192,8 @@ class SharedTableTest {
     @CsvSource({"1, 10, 1500, true", "2, 40, 1000, false", "3, 6000, 60, true"})
     void readersSeeTheTableAtTheirPositions(long seed, int keys, int steps, boolean keepsCursors) throws IOException {
         Random random = new Random(seed);
-        try (SharedTable table = new SharedTable(TYPE, new int[] {0}, folder, () -> {}, 8)) {
+        SharedTable table = new SharedTable(TYPE, new int[] {0}, folder, () -> {}, 8);
+        try {
             List<Reader> readers = new ArrayList<>(List.of(new Reader(table, true), new Reader(table, false)));
             while (table.maintain()) {}
             for (int step = 0; step < steps; step++) {
@@ -204,8 +208,50 @@ class SharedTableTest {
                 if (step % (steps / 4) == steps / 8) {
                     readers.add(new Reader(table, random.nextBoolean()));
                 }
+                if (step % (steps / 3) == steps / 6) {
+                    table = reopened(table, readers);
+                }
                 var unused = table.maintain();
             }
+        } finally {
+            table.close();
+        }
+    }
+
+    /** As after an orderly stop. The new table has its index without being maintained. */
+    private SharedTable reopened(SharedTable old, List<Reader> readers) throws IOException {
+        SharedTable table = new SharedTable(TYPE, new int[] {0}, folder, () -> {}, 8);
+        try (old) {
+            table.read(new DataInputStream(new ByteArrayInputStream(bytesOf(old))));
+            table.advanceTo(old.end());
+            try (Generation generation = table.pin()) {
+                assertThat(generation.index(BY_PARENT)).isNotNull();
+            }
+            for (Reader reader : readers) {
+                reader.restart(table, false);
+            }
+        }
+        return table;
+    }
+
+    private static byte[] bytesOf(SharedTable table) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        table.write(new DataOutputStream(bytes));
+        return bytes.toByteArray();
+    }
+
+    @Test
+    void otherBytesNeedAnotherVersion() throws IOException {
+        assumeThat(ByteOrder.nativeOrder()).isEqualTo(ByteOrder.LITTLE_ENDIAN);
+        Random random = new Random(1);
+        try (SharedTable table = new SharedTable(TYPE, new int[] {0}, folder, () -> {})) {
+            var unused = new Reader(table, true);
+            for (int round = 0; round < 50; round++) {
+                write(table, random, 40);
+                while (table.maintain()) {}
+            }
+            assertThat(SharedTable.VERSION + " " + UUID.nameUUIDFromBytes(bytesOf(table)))
+                    .isEqualTo("1 4cff1213-b79d-3131-9df7-3d82b8015de2");
         }
     }
 

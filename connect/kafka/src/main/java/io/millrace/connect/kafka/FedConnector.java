@@ -435,7 +435,8 @@ public abstract class FedConnector implements KafkaBackedConnector {
                 setUp,
                 metadata(request, new TableOptions(request.table()), holdsVersions));
         if (fed.isKeyed()) {
-            source.configureDecoders(EventDecoder::skippingIncompleteRows);
+            source.configureDecoders(
+                    decoder -> decoder.deletingUndecodableRows().skippingIncompleteRows());
         }
         TableOptions options = new TableOptions(request.table());
         if (fed.isKeyed()
@@ -466,9 +467,7 @@ public abstract class FedConnector implements KafkaBackedConnector {
                 request.neededFields(),
                 request.limit());
         KafkaSource source = connectorOfTopic(fed).createSource(ofTopic, setUp, metadata);
-        if (fed.isKeyed()) {
-            source.configureDecoders(EventDecoder::deletingUndecodableRows);
-        }
+
         source.configureDecoders(decoder -> decoder.usingWriterSchemas(() -> new FeedSchemas(
                 client(new TableOptions(request.table())), request.table().name())));
         return source;

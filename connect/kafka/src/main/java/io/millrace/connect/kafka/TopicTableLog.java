@@ -69,7 +69,9 @@ final class TopicTableLog implements TableLog {
     TopicTableLog(
             KafkaSource read, TableDefinition table, BiFunction<SourceRequest, EventMetadata, KafkaSource> sources) {
         read.splitNames().forEach(split -> logIds.put(split, Objects.requireNonNull(read.logId(split))));
-        this.identity = List.of(logIds, read.request().table().options(), table.primaryKey());
+        Map<String, String> options = new TreeMap<>(read.request().table().options());
+        options.remove("properties.bootstrap.servers"); // the ids name the log, wherever it listens
+        this.identity = List.of(logIds, options, table.primaryKey());
         this.type = table.physicalType();
         this.key = table.primaryKey().stream().mapToInt(type::getFieldIndex).toArray();
         this.sources = sources;

@@ -5,6 +5,8 @@ import io.millrace.base.Job;
 import io.millrace.base.Scheduler;
 import io.millrace.dataflow.ChangedInputException;
 import io.millrace.dataflow.InitialRead;
+import io.millrace.dataflow.InputDigest;
+import io.millrace.dataflow.LastEvent;
 import io.millrace.dataflow.PolledReader;
 import io.millrace.dataflow.Source;
 import io.millrace.dataflow.SourceBatch;
@@ -13,13 +15,17 @@ import io.millrace.spill.MemoryBudget;
 import io.millrace.table.PartitionCursors;
 import io.millrace.table.SharedTable;
 import io.millrace.table.TableCursor;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
@@ -40,17 +46,25 @@ final class TableFollower implements PolledReader.Output {
     private final Function<SourceBatch, List<SourceBatch>> withoutSkipped;
     private final Map<String, Partition> partitions = new TreeMap<>();
     private final Path directory;
+    private final Path file;
     private final Source source;
     private final MemoryBudget.Account account;
     private final Job job;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<Void> saved = new CompletableFuture<>();
     private int users;
+    private volatile boolean isSaveDue;
     private volatile boolean isReleased;
     private volatile boolean hasCaughtUp;
     private volatile boolean lacksRoom;
     private volatile @Nullable Throwable failure;
 
     // The job's own.
+    private final Map<String, LastEvent> lastEvents = new HashMap<>();
+
+    /** Null unless its tables are from a file. */
+    private SavedTables.@Nullable Position restored;
+
     private @Nullable PolledReader reader;
     private long checkedBytes;
     private boolean hasGrown;
@@ -79,6 +93,7 @@ final class TableFollower implements PolledReader.Output {
         this.log = request.log;
         this.withoutSkipped = request.withoutSkipped;
         this.directory = request.directory;
+        this.file = SavedTables.fileOf(request);
         this.source = log.open();
         for (String split : log.logIds().keySet()) {
             partitions.put(
@@ -99,15 +114,53 @@ final class TableFollower implements PolledReader.Output {
                     return follower;
                 }
             }
-            TableFollower follower = new TableFollower(request);
-            if (!follower.tryAttach(cursors)) {
-                throw new IllegalStateException("table " + request.name + " lacks a column of its own reader");
+            TableFollower follower = Files.exists(SavedTables.fileOf(request)) ? tryRestore(cursors, request) : null;
+            if (follower == null) {
+                follower = new TableFollower(request);
+                if (!follower.tryAttach(cursors)) {
+                    throw new IllegalStateException("table " + request.name + " lacks a column of its own reader");
+                }
             }
             follower.users++;
             ALL.add(follower);
             follower.job.wakeInParallel();
             return follower;
         }
+    }
+
+    /** Null if the saved table cannot be read, or lacks what the cursors need. */
+    private static @Nullable TableFollower tryRestore(PartitionCursors cursors, Request request) {
+        TableFollower follower = new TableFollower(request);
+        follower.restored = SavedTables.take(follower.file, follower.tables());
+        if (follower.restored != null && follower.tryAttach(cursors)) {
+            return follower;
+        }
+        follower.release();
+        return null;
+    }
+
+    /** Those that keep their pages in a directory. The caller has to {@link #release} them. */
+    static List<TableFollower> retainAll(Path directory) {
+        synchronized (ALL) {
+            List<TableFollower> found = ALL.stream()
+                    .filter(each -> each.directory.equals(directory))
+                    .toList();
+            found.forEach(each -> each.users++);
+            return found;
+        }
+    }
+
+    /** Done when its tables are among the {@link SavedTables}, or cannot be. */
+    CompletableFuture<Void> save() {
+        isSaveDue = true;
+        job.wakeInParallel();
+        return saved;
+    }
+
+    private SortedMap<String, SharedTable> tables() {
+        SortedMap<String, SharedTable> tables = new TreeMap<>();
+        partitions.forEach((split, partition) -> tables.put(split, partition.table));
+        return tables;
     }
 
     /** A column that was dropped or has another type since would fail in every new event. */
@@ -142,6 +195,7 @@ final class TableFollower implements PolledReader.Output {
     private long step() {
         try {
             if (!isReleased) {
+                saveIfDue();
                 return follow();
             }
         } catch (Throwable e) {
@@ -159,7 +213,17 @@ final class TableFollower implements PolledReader.Output {
         }
         source.close();
         listeners.forEach(Runnable::run);
+        saved.complete(null);
         return Scheduler.NEVER;
+    }
+
+    private void saveIfDue() {
+        if (isSaveDue && !saved.isDone()) {
+            if (reader != null) { // before that, restored rows are not known to be the log's
+                SavedTables.write(file, tables(), lastEvents);
+            }
+            saved.complete(null);
+        }
     }
 
     private long follow() throws Exception {
@@ -202,9 +266,32 @@ final class TableFollower implements PolledReader.Output {
 
     private PolledReader reader() throws Exception {
         PolledReader own =
-                reader == null ? (PolledReader) source.createReaders(Map.of()).get(0) : reader;
+                reader == null ? (PolledReader) source.createReaders(resume()).get(0) : reader;
         reader = own;
         return own;
+    }
+
+    /** Shows the rows of a file to the cursors, if the log still has their events. Returns where reading begins. */
+    private Map<String, Long> resume() throws Exception {
+        SavedTables.Position position = restored;
+        if (position == null) {
+            return Map.of();
+        }
+        Map<String, Long> ends = source.ends(partitions.keySet());
+        if (position.ends().entrySet().stream().anyMatch(end -> ends.getOrDefault(end.getKey(), 0L) < end.getValue())
+                || !source.replaced(position.lastEvents()).isEmpty()) {
+            throw replaced();
+        }
+        lastEvents.putAll(position.lastEvents());
+        position.ends().forEach((split, end) -> partition(split).table.advanceTo(end));
+        hasGrown = true;
+        return position.ends();
+    }
+
+    /** The source then finds out whether compaction has removed deletions that the tables lack. */
+    @Override
+    public long downtimeMillis() {
+        return restored == null ? 0 : Math.max(1, System.currentTimeMillis() - restored.millis());
     }
 
     private ChangedInputException replaced() {
@@ -228,6 +315,10 @@ final class TableFollower implements PolledReader.Output {
         }
         for (SourceBatch part : withoutSkipped.apply(batch)) {
             log.changes(part).forEach(table::append);
+        }
+        InputDigest digest = batch.digest();
+        if (digest != null && digest.events() > 0) {
+            lastEvents.put(batch.split(), new LastEvent(digest.lastPosition(), digest.lastFingerprint(), batch.to()));
         }
         partition(batch.split()).times.add(batch);
         hasGrown |= batch.to() != table.end();

@@ -56,6 +56,9 @@ import org.slf4j.LoggerFactory;
  * and {@link PipelineStates#atomically} joins several. One thread at a time may call this for a pipeline.
  */
 public final class StateTransitions {
+    /** Keeps only the snapshots that the state has anyway. A view of shared tables is computed again for an earlier time. */
+    private static final Duration SHARING_RETENTION = Duration.ofMillis(1);
+
     static final String DELIVERED = "delivered";
     static final String POINTS = "points";
 
@@ -178,7 +181,9 @@ public final class StateTransitions {
                     },
                     false);
         }
-        Duration retention = Configuration.fromMap(script.configuration()).get(RewindOptions.RETENTION);
+        Duration retention = Configuration.fromMap(script.configuration())
+                .getOptional(RewindOptions.RETENTION)
+                .orElse(graph.cursorKeys().isEmpty() ? RewindOptions.RETENTION.defaultValue() : SHARING_RETENTION);
         boolean resumes = RestartPolicy.of(script, traits).resumes();
         String id = states.id(script);
         return new Outputs(

@@ -64,8 +64,14 @@ public final class PipelineRewind implements RefillPlan.Tables {
             throw refusal("the state of the point does not fit its present SQL", null);
         }
         this.mapping = found;
+        if (isBeforePoint() && found.to().graph().cursorKeys().isEmpty()) {
+            throw tooEarly();
+        }
         InputProgress progress = context.transitions().progress(pipeline, point.folder());
-        this.refill = recomputesTables() ? null : refill(progress);
+        if (isBeforePoint()) {
+            notes.add("It is computed again from the tables that it reads.");
+        }
+        this.refill = recomputesTables() || isBeforePoint() ? null : refill(progress);
         collectSkips(progress);
         List<String> logs = destinations.stream()
                 .filter(each -> each.kind() == Destination.Kind.LOG && !maintained.contains(each.table()))
@@ -76,6 +82,7 @@ public final class PipelineRewind implements RefillPlan.Tables {
         }
     }
 
+    /** The last one at or before the time, or else the oldest. */
     private RestorePoints.Point findPoint() {
         List<RestorePoints.Point> points = context.transitions().points(pipeline);
         if (points.isEmpty()) {
@@ -87,11 +94,18 @@ public final class PipelineRewind implements RefillPlan.Tables {
         return points.stream()
                 .filter(each -> each.millis() <= request.toMillis())
                 .reduce((earlier, later) -> later)
-                .orElseThrow(() -> refusal(
-                        "its oldest point is of "
-                                + Instant.ofEpochMilli(points.get(0).millis()),
-                        "'millrace history " + pipeline + "' lists the points. 'millrace reset " + pipeline
-                                + "' starts from the input that is left."));
+                .orElse(points.getFirst());
+    }
+
+    private boolean isBeforePoint() {
+        return request.toMillis() < point.millis();
+    }
+
+    private MillraceException tooEarly() {
+        return refusal(
+                "its oldest point is of " + Instant.ofEpochMilli(point.millis()),
+                "'millrace history " + pipeline + "' lists the points. 'millrace reset " + pipeline
+                        + "' starts from the input that is left.");
     }
 
     /** A table without a key cannot be corrected row by row. */
@@ -183,7 +197,7 @@ public final class PipelineRewind implements RefillPlan.Tables {
     }
 
     public long pointMillis() {
-        return point.millis();
+        return Math.min(point.millis(), request.toMillis());
     }
 
     public List<String> notes() {

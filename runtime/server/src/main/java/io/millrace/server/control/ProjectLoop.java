@@ -13,6 +13,7 @@ import io.millrace.base.Liveness;
 import io.millrace.base.Threads;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.engine.table.SavedTables;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
@@ -285,6 +286,7 @@ public final class ProjectLoop implements AutoCloseable {
     private void follow(StateExpiry expiry, Supplier<List<PipelineStatus>> statuses) {
         CatchUpReport catchUp = new CatchUpReport(notices);
         long restUntilNanos = System.nanoTime();
+        boolean hasSavedTables = true;
         while (!isClosed) {
             long dueNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS);
             try {
@@ -306,6 +308,10 @@ public final class ProjectLoop implements AutoCloseable {
                 return;
             }
             boolean isAtRest = isAtRest();
+            if (isAtRest && hasSavedTables) {
+                SavedTables.deleteAll(factory.project().states().root());
+                hasSavedTables = false;
+            }
             if (isAtRest && System.nanoTime() - restUntilNanos < 0) {
                 continue;
             }
@@ -644,8 +650,10 @@ public final class ProjectLoop implements AutoCloseable {
         inputs.close();
         scannedTables.close();
         decided.forEach(decision -> decision.answer().complete(null));
-        all.forEach(Supervisor::end);
-        all.forEach(Supervisor::close);
+        SavedTables.saveAfter(factory.project().states().root(), () -> {
+            all.forEach(Supervisor::end);
+            all.forEach(Supervisor::close);
+        });
         factory.editable().close();
     }
 }
