@@ -426,11 +426,8 @@ final class KafkaSource implements DecodingSource {
 
     @Override
     public String notes(Map<String, Long> positions) {
-        if (shared != null) { // its own splits read nothing
-            splitsByName.forEach(
-                    (name, split) -> split.resume(split.coverage().assumedFurther(positions.getOrDefault(name, 0L))));
-        }
-        return SplitNotes.write(splitsByName.values(), topicIds, incompleteTopics)
+        Map<String, Long> readByOthers = shared == null ? Map.of() : positions;
+        return SplitNotes.write(splitsByName.values(), topicIds, incompleteTopics, readByOthers)
                 + SplitNotes.writeMovedKeys(movedKeys.topics())
                 + (restriction == null ? "" : SplitNotes.HAS_RUN + "\n");
     }

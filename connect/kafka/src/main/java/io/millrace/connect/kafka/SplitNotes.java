@@ -72,13 +72,21 @@ final class SplitNotes {
         }
     }
 
-    /** @param incomplete the topics that had lost events before these splits were opened */
-    static String write(Collection<PartitionSplit> splits, Map<String, Uuid> topicIds, Set<String> incomplete) {
+    /**
+     * @param incomplete the topics that had lost events before these splits were opened
+     * @param readByOthers how far a shared table has read splits in their place
+     */
+    static String write(
+            Collection<PartitionSplit> splits,
+            Map<String, Uuid> topicIds,
+            Set<String> incomplete,
+            Map<String, Long> readByOthers) {
         Map<String, Note> notes = new LinkedHashMap<>();
         Set<String> topics = new TreeSet<>(incomplete);
         for (PartitionSplit split : splits) {
             String topic = split.partition().topic();
-            notes.put(split.name(), new Note(topicIds.get(topic), split.start(), split.end(), split.coverage()));
+            PartitionCoverage coverage = split.coverage().assumedFurther(readByOthers.getOrDefault(split.name(), 0L));
+            notes.put(split.name(), new Note(topicIds.get(topic), split.start(), split.end(), coverage));
             if (split.hasLostEvents()) {
                 topics.add(topic);
             }
