@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.flink.table.data.StringData;
@@ -94,6 +95,7 @@ class SharedTableTest {
         private final boolean readsText;
         private final BitSet needed = new BitSet();
         private final Map<Long, String> rows = new HashMap<>();
+        private final RejectedRows oddRows = new RejectedRows();
         private TableCursor cursor;
 
         Reader(SharedTable table, boolean readsText) {
@@ -146,6 +148,27 @@ class SharedTableTest {
             }
             assertThat(find(TableCursor.Moment.BEFORE)).isEqualTo(before);
             assertThat(find(TableCursor.Moment.AFTER)).isEqualTo(rows);
+            assertThat(findEven())
+                    .isEqualTo(rows.keySet().stream().filter(id -> id % 2 == 0).collect(Collectors.toSet()));
+        }
+
+        /** As a filter does, whose rejected rows outlast compactions. */
+        private Set<Long> findEven() {
+            Set<Long> found = new HashSet<>();
+            cursor.find(BY_PARENT, allParents(), TableCursor.Moment.AFTER, needed, oddRows, () -> {}, matches -> {
+                LongColumn ids = (LongColumn) matches.rows().column(0);
+                int[] even = IntStream.range(0, ids.size())
+                        .filter(row -> ids.get(row) % 2 == 0)
+                        .toArray();
+                IntStream.of(even).forEach(row -> found.add(ids.get(row)));
+                oddRows.rejectAllBut(even.length, position -> even[position]);
+            });
+            return found;
+        }
+
+        private static Probes allParents() {
+            return new Probes(
+                    new Column[] {new IntColumn(IntStream.range(0, PARENTS).toArray(), null, PARENTS)}, PARENTS, null);
         }
 
         private String text(Batch batch, int row) {
@@ -172,9 +195,7 @@ class SharedTableTest {
 
         private Map<Long, String> find(TableCursor.Moment moment) {
             Map<Long, String> found = new HashMap<>();
-            Probes parents = new Probes(
-                    new Column[] {new IntColumn(IntStream.range(0, PARENTS).toArray(), null, PARENTS)}, PARENTS, null);
-            cursor.find(BY_PARENT, parents, moment, needed, new RejectedRows(), () -> {}, matches -> {
+            cursor.find(BY_PARENT, allParents(), moment, needed, new RejectedRows(), () -> {}, matches -> {
                 for (int i = 0; i < matches.count(); i++) {
                     int row = matches.matched()[i];
                     if (((IntColumn) matches.rows().column(1)).get(row) == matches.probes()[i]) {

@@ -2,6 +2,7 @@ package io.millrace.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testkit.Await;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -53,9 +54,7 @@ class LocalTopicFollowerTest extends TopicFollowerTest {
     }
 
     private static void awaitSleep() throws Exception {
-        while (!isSleeping()) {
-            Thread.sleep(20);
-        }
+        Await.until("the follower sleeps", LocalTopicFollowerTest::isSleeping);
     }
 
     private static boolean isSleeping() {
