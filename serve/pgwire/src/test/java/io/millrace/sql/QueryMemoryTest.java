@@ -26,7 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX)
 class QueryMemoryTest {
     private static final long CAP_KB = 1_500_000;
-    private static final long MAX_PEAK_KB = 600_000;
+
+    /** An idle process, a full heap and DuckDB's limit add up to 600 MB. The smallest of the large results would add 500 MB. */
+    private static final long MAX_PEAK_KB = 700_000;
 
     private static final String X = "'" + "x".repeat(100_000) + "'";
 
