@@ -95,9 +95,9 @@ public final class SavedTables {
 
     /** It needs no sync: each block has a checksum, which is verified before the block is used. */
     static void write(Path file, SortedMap<String, SharedTable> tables, Map<String, LastEvent> lastEvents) {
-        DiskSpace space = DiskSpace.of(Objects.requireNonNull(file.getParent()));
-        if (space.freeBytes() - space.reserveBytes()
-                < tables.values().stream().mapToLong(SharedTable::diskBytes).sum()) {
+        long pageBytes =
+                tables.values().stream().mapToLong(SharedTable::diskBytes).sum();
+        if (!hasRoom(file, pageBytes)) {
             return;
         }
         Path unfinished = Path.of(file + ".new");
@@ -107,6 +107,7 @@ public final class SavedTables {
                     LZ4FrameOutputStream.BLOCKSIZE.SIZE_256KB,
                     LZ4FrameOutputStream.FLG.Bits.BLOCK_INDEPENDENCE,
                     LZ4FrameOutputStream.FLG.Bits.BLOCK_CHECKSUM))) {
+                out.writeLong(pageBytes);
                 out.writeLong(System.currentTimeMillis());
                 for (Map.Entry<String, SharedTable> table : tables.entrySet()) {
                     out.writeLong(table.getValue().end());
@@ -122,6 +123,11 @@ public final class SavedTables {
                     e.toString());
             FileTrees.deleteQuietly(unfinished);
         }
+    }
+
+    private static boolean hasRoom(Path beside, long bytes) {
+        DiskSpace space = DiskSpace.of(Objects.requireNonNull(beside.getParent()));
+        return space.freeBytes() - space.reserveBytes() >= bytes;
     }
 
     private static void writeLastEvent(@Nullable LastEvent last, DataOutputStream out) throws IOException {
@@ -141,6 +147,9 @@ public final class SavedTables {
     static @Nullable Position take(Path file, SortedMap<String, SharedTable> tables) {
         try (InputStream bytes = Files.newInputStream(file, StandardOpenOption.DELETE_ON_CLOSE);
                 DataInputStream in = new DataInputStream(new LZ4FrameInputStream(bytes))) {
+            if (!hasRoom(file, in.readLong())) {
+                return null; // a follower waits for room, and leaves the disk's reserve alone
+            }
             Position position = new Position(new HashMap<>(), new HashMap<>(), in.readLong());
             for (Map.Entry<String, SharedTable> table : tables.entrySet()) {
                 position.ends.put(table.getKey(), in.readLong());
