@@ -64,7 +64,8 @@ class ErrorsInRowsTest {
                 PortScript port = readingOwnWrites(up)) {
             up.addReplica();
             awaitCounts(up, all);
-            assertThat(up.command("status")).contains("by zero");
+            // Its exit code changes once the reader of a failing view has waited for ten seconds.
+            assertThat(CommandRun.of("status", "--folder=" + folder).out()).contains("by zero");
             try (PortScript mirrored = up.port()) {
                 assertThat(mirrored.run("TABLE highest")).contains("2 rows fail in prices");
             }
