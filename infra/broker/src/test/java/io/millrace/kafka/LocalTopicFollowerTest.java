@@ -2,7 +2,6 @@ package io.millrace.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.testkit.Await;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -54,7 +53,9 @@ class LocalTopicFollowerTest extends TopicFollowerTest {
     }
 
     private static void awaitSleep() throws Exception {
-        Await.until("the follower sleeps", LocalTopicFollowerTest::isSleeping);
+        while (!isSleeping()) {
+            Thread.sleep(20);
+        }
     }
 
     private static boolean isSleeping() {
