@@ -1,5 +1,6 @@
 package io.millrace.engine.table;
 
+import io.millrace.base.AtomicFile;
 import io.millrace.base.DiskSpace;
 import io.millrace.base.FileTrees;
 import io.millrace.base.Futures;
@@ -13,7 +14,6 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.HashMap;
@@ -93,7 +93,7 @@ public final class SavedTables {
         return request.directory().resolve(UUID.nameUUIDFromBytes(all.getBytes(StandardCharsets.UTF_8)) + ENDING);
     }
 
-    /** It needs no sync: each block has a checksum, which is verified before the block is used. */
+    /** Its content needs no sync: each block has a checksum, which is verified before the block is used. */
     static void write(Path file, SortedMap<String, SharedTable> tables, Map<String, LastEvent> lastEvents) {
         long pageBytes =
                 tables.values().stream().mapToLong(SharedTable::diskBytes).sum();
@@ -115,7 +115,7 @@ public final class SavedTables {
                     table.getValue().write(out);
                 }
             }
-            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+            AtomicFile.rename(unfinished, file);
         } catch (IOException e) {
             LOG.info(
                     "The next start reads a table from its topic, because {} cannot be written: {}",
