@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -38,6 +39,16 @@ import org.junit.jupiter.api.io.TempDir;
 /** The broker removes events while the pipelines that have yet to read them are stopped. */
 @Tag("slow")
 class UnreadEventsTest {
+    private static final Map<String, String> EAGERLY_COMPACTED = Map.of(
+            "cleanup.policy",
+            "compact",
+            "delete.retention.ms",
+            "1",
+            "segment.ms",
+            "1",
+            "min.cleanable.dirty.ratio",
+            "0");
+
     private static final String SOURCES = """
             CREATE TABLE sales (shop STRING, cents INT) WITH ('connector' = 'kafka', 'topic' = 'sales', 'format' = 'json',
               'properties.bootstrap.servers' = '${BROKER}', 'scan.startup.mode' = 'earliest-offset');
@@ -66,20 +77,11 @@ class UnreadEventsTest {
                     shop.resolve(table.getKey() + ".sql"),
                     "CREATE TABLE " + table.getKey() + " AS " + table.getValue());
         }
-        BrokerOptions options = BrokerOptions.onAnyPort()
-                .withBrokerSettings(Map.of("log.cleaner.backoff.ms", "20", "log.initial.task.delay.ms", "0"));
-        try (EmbeddedBroker broker = EmbeddedBroker.start(options);
+        try (EmbeddedBroker broker = startBroker();
                 Topics topics = Topics.of(broker)) {
             topics.create(new TopicSpec("sales", 1, Map.of()));
             topics.create(new TopicSpec("corrections", 1, Map.of()));
-            topics.create(new TopicSpec(
-                    "stock",
-                    1,
-                    Map.of(
-                            "cleanup.policy", "compact",
-                            "delete.retention.ms", "1",
-                            "segment.ms", "1",
-                            "min.cleanable.dirty.ratio", "0")));
+            topics.create(new TopicSpec("stock", 1, EAGERLY_COMPACTED));
             KafkaClients clients = KafkaClients.of(broker.bootstrapServers(), "test");
             try (RunningFolder running = new RunningFolder(shop, 4, "--broker=" + broker.bootstrapServers());
                     Producer<byte[], byte[]> own = clients.producer(ProducerProfile.SINK);
@@ -119,21 +121,7 @@ class UnreadEventsTest {
                         List.of(shortRetention)))
                 .all()
                 .get();
-        send("stock", "tea", null);
-        try (Consumer<byte[], byte[]> consumer = clients.consumer(ConsumerProfile.SCAN)) {
-            TopicPartition stock = new TopicPartition("stock", 0);
-            consumer.assign(List.of(stock));
-            RunningFolder.until("the tombstone is gone, and the pipelines have been away for seconds", () -> {
-                send("stock", "filler", "{\"item\":\"filler\",\"n\":0}");
-                consumer.seek(stock, 2);
-                List<ConsumerRecord<byte[], byte[]>> events =
-                        consumer.poll(Duration.ofSeconds(1)).records(stock);
-                return !events.isEmpty()
-                        && events.get(0).offset() > 2
-                        && System.nanoTime() - stoppedNanos
-                                > Duration.ofSeconds(3).toNanos();
-            });
-        }
+        deleteTeaWithoutTrace(clients, "stock", "%s", stoppedNanos);
     }
 
     private void resume() throws Exception {
@@ -183,5 +171,62 @@ class UnreadEventsTest {
                         .sorted()
                         .toList()
                         .equals(List.of(expected)));
+    }
+
+    @Test
+    void aSavedTableIsNotUsedWithoutTheDeletionsSinceItsStop() throws Exception {
+        Files.writeString(shop.resolve("millrace.yaml"), "dialect: postgres\n");
+        Files.writeString(shop.resolve("stock.sql"), """
+                CREATE TABLE stock (item text PRIMARY KEY, n int);
+                CREATE MATERIALIZED VIEW total AS SELECT sum(n) AS n FROM stock;
+                """);
+        String topic = ServedFormat.topic("stock");
+        try (EmbeddedBroker broker = startBroker();
+                Topics topics = Topics.of(broker)) {
+            topics.create(new TopicSpec(topic, 1, EAGERLY_COMPACTED));
+            KafkaClients clients = KafkaClients.of(broker.bootstrapServers(), "test");
+            try (RunningFolder running = new RunningFolder(shop, 1, "--broker=" + broker.bootstrapServers());
+                    PortScript port = running.port()) {
+                assertThat(port.run("INSERT INTO stock VALUES ('tea', 3), ('cake', 4)"))
+                        .isEqualTo("2");
+                running.awaitRows("total", "7");
+            }
+            try (Stream<Path> files = Files.walk(shop)) {
+                assertThat(files).anyMatch(file -> file.toString().endsWith(".table"));
+            }
+            try (Producer<byte[], byte[]> own = clients.producer(ProducerProfile.SINK)) {
+                producer = own;
+                deleteTeaWithoutTrace(clients, topic, "{\"item\":\"%s\"}", System.nanoTime());
+            }
+            try (RunningFolder running = new RunningFolder(shop, 1, "--broker=" + broker.bootstrapServers())) {
+                running.awaitRows("total", "4");
+            }
+        }
+    }
+
+    private static EmbeddedBroker startBroker() {
+        return EmbeddedBroker.start(BrokerOptions.onAnyPort()
+                .withBrokerSettings(Map.of("log.cleaner.backoff.ms", "20", "log.initial.task.delay.ms", "0")));
+    }
+
+    /** Returns when the tombstone is gone, and the topic's readers have been away for seconds. */
+    private void deleteTeaWithoutTrace(KafkaClients clients, String topic, String keyFormat, long stoppedNanos)
+            throws Exception {
+        try (Consumer<byte[], byte[]> consumer = clients.consumer(ConsumerProfile.SCAN)) {
+            TopicPartition stock = new TopicPartition(topic, 0);
+            consumer.assign(List.of(stock));
+            long tombstone = consumer.endOffsets(List.of(stock)).get(stock);
+            send(topic, keyFormat.formatted("tea"), null);
+            RunningFolder.until("the tombstone is gone", () -> {
+                send(topic, keyFormat.formatted("filler"), "{\"item\":\"filler\",\"n\":0}");
+                consumer.seek(stock, tombstone);
+                List<ConsumerRecord<byte[], byte[]>> events =
+                        consumer.poll(Duration.ofSeconds(1)).records(stock);
+                return !events.isEmpty()
+                        && events.get(0).offset() > tombstone
+                        && System.nanoTime() - stoppedNanos
+                                > Duration.ofSeconds(3).toNanos();
+            });
+        }
     }
 }

@@ -12,4 +12,9 @@ public record InputDigest(int events, long checksum, long lastPosition, long las
 
     /** Of a range without events. */
     public static final InputDigest EMPTY = new InputDigest(0, 0, -1, 0);
+
+    /** The last event of a range that has any, and ends at this position. */
+    public LastEvent lastEvent(long readTo) {
+        return new LastEvent(lastPosition, lastFingerprint, readTo);
+    }
 }

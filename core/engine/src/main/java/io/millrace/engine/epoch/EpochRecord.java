@@ -156,7 +156,7 @@ public record EpochRecord(
             if (digest == null) {
                 return null;
             } else if (digest.events() > 0) {
-                return new LastEvent(digest.lastPosition(), digest.lastFingerprint(), to);
+                return digest.lastEvent(to);
             }
             return before == null || before.readTo() != from
                     ? null

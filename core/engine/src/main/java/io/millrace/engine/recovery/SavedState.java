@@ -413,9 +413,7 @@ public record SavedState(
                 for (Map.Entry<String, LastEvent> split :
                         new TreeMap<>(source.getValue().lastEvents()).entrySet()) {
                     out.writeText(split.getKey());
-                    out.writeLong(split.getValue().position());
-                    out.writeLong(split.getValue().fingerprint());
-                    out.writeLong(split.getValue().readTo());
+                    split.getValue().write(out);
                 }
             }
         });
@@ -433,7 +431,7 @@ public record SavedState(
             }
             Map<String, LastEvent> lastEvents = new TreeMap<>();
             for (int splits = hasLastEvents ? in.readInt() : 0; splits > 0; splits--) {
-                lastEvents.put(in.readText(), new LastEvent(in.readLong(), in.readLong(), in.readLong()));
+                lastEvents.put(in.readText(), LastEvent.read(in));
             }
             sources.put(node, new Frontier(positions, lastEvents, notes));
         }

@@ -133,9 +133,7 @@ public final class SavedTables {
     private static void writeLastEvent(@Nullable LastEvent last, DataOutputStream out) throws IOException {
         out.writeBoolean(last != null);
         if (last != null) {
-            out.writeLong(last.position());
-            out.writeLong(last.fingerprint());
-            out.writeLong(last.readTo());
+            last.write(out);
         }
     }
 
@@ -154,7 +152,7 @@ public final class SavedTables {
             for (Map.Entry<String, SharedTable> table : tables.entrySet()) {
                 position.ends.put(table.getKey(), in.readLong());
                 if (in.readBoolean()) {
-                    position.lastEvents.put(table.getKey(), new LastEvent(in.readLong(), in.readLong(), in.readLong()));
+                    position.lastEvents.put(table.getKey(), LastEvent.read(in));
                 }
                 table.getValue().read(in);
             }

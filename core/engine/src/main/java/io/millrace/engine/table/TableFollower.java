@@ -7,6 +7,7 @@ import io.millrace.dataflow.ChangedInputException;
 import io.millrace.dataflow.InitialRead;
 import io.millrace.dataflow.InputDigest;
 import io.millrace.dataflow.LastEvent;
+import io.millrace.dataflow.LogEnds;
 import io.millrace.dataflow.PolledReader;
 import io.millrace.dataflow.Source;
 import io.millrace.dataflow.SourceBatch;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The job that reads a table's log into a {@link SharedTable} for each split, for as long as any cursor of the process is attached to those. */
@@ -40,6 +42,10 @@ final class TableFollower implements PolledReader.Output {
 
     /** Guards itself and {@link #users}. */
     private static final List<TableFollower> ALL = new ArrayList<>();
+
+    /** One of these is held while a follower is found or made, so that a table gets only one, and reading a saved table holds up few others. */
+    private static final List<Object> ATTACHING =
+            Stream.generate(Object::new).limit(64).toList();
 
     private final Object identity;
     private final TableLog log;
@@ -107,12 +113,10 @@ final class TableFollower implements PolledReader.Output {
 
     /** Attaches cursors to a table that has what they need, or else to a new one. The caller has to {@link #release} it. */
     static TableFollower attach(PartitionCursors cursors, Request request) {
-        synchronized (ALL) {
-            for (TableFollower follower : ALL) {
-                if (follower.decodesAs(request) && follower.tryAttach(cursors)) {
-                    follower.users++;
-                    return follower;
-                }
+        synchronized (ATTACHING.get(Math.floorMod(request.identity().hashCode(), ATTACHING.size()))) {
+            TableFollower running = tryAttachToRunning(cursors, request);
+            if (running != null) {
+                return running;
             }
             TableFollower follower = Files.exists(SavedTables.fileOf(request)) ? tryRestore(cursors, request) : null;
             if (follower == null) {
@@ -121,10 +125,24 @@ final class TableFollower implements PolledReader.Output {
                     throw new IllegalStateException("table " + request.name + " lacks a column of its own reader");
                 }
             }
-            follower.users++;
-            ALL.add(follower);
+            synchronized (ALL) {
+                follower.users++;
+                ALL.add(follower);
+            }
             follower.job.wakeInParallel();
             return follower;
+        }
+    }
+
+    private static @Nullable TableFollower tryAttachToRunning(PartitionCursors cursors, Request request) {
+        synchronized (ALL) {
+            for (TableFollower follower : ALL) {
+                if (follower.decodesAs(request) && follower.tryAttach(cursors)) {
+                    follower.users++;
+                    return follower;
+                }
+            }
+            return null;
         }
     }
 
@@ -219,7 +237,7 @@ final class TableFollower implements PolledReader.Output {
 
     private void saveIfDue() {
         if (isSaveDue && !saved.isDone()) {
-            if (reader != null) { // before that, restored rows are not known to be the log's
+            if (hasCaughtUp) { // before that, restored rows may lack deletions, and the time of the file would hide it
                 SavedTables.write(file, tables(), lastEvents);
             }
             saved.complete(null);
@@ -277,6 +295,11 @@ final class TableFollower implements PolledReader.Output {
         if (position == null) {
             return Map.of();
         }
+        // Only a source that knows that it resumes looks for what it may have missed.
+        source.recall(source.notesAt(position.ends().entrySet().stream()
+                .map(end -> new LogEnds(
+                        Objects.requireNonNull(log.logIds().get(end.getKey())), Map.of(end.getKey(), end.getValue())))
+                .toList()));
         Map<String, Long> ends = source.ends(partitions.keySet());
         if (position.ends().entrySet().stream().anyMatch(end -> ends.getOrDefault(end.getKey(), 0L) < end.getValue())
                 || !source.replaced(position.lastEvents()).isEmpty()) {
@@ -318,7 +341,7 @@ final class TableFollower implements PolledReader.Output {
         }
         InputDigest digest = batch.digest();
         if (digest != null && digest.events() > 0) {
-            lastEvents.put(batch.split(), new LastEvent(digest.lastPosition(), digest.lastFingerprint(), batch.to()));
+            lastEvents.put(batch.split(), digest.lastEvent(batch.to()));
         }
         partition(batch.split()).times.add(batch);
         hasGrown |= batch.to() != table.end();
