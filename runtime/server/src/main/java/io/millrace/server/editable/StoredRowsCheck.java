@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -117,22 +118,48 @@ public final class StoredRowsCheck {
         }
     }
 
+    /** Whether a topic has the records before an offset, and no further one. */
+    static boolean endsAt(KafkaClients clients, String topic, long offset) {
+        TopicPartition partition = new TopicPartition(topic, 0);
+        AtomicBoolean hasMore = new AtomicBoolean();
+        try (Consumer<byte[], byte[]> consumer = clients.consumer(ConsumerProfile.SCAN)) {
+            long end = consumer.endOffsets(List.of(partition), TIMEOUT).getOrDefault(partition, 0L);
+            if (end != offset + 1) {
+                return end == offset;
+            }
+            consumer.assign(List.of(partition));
+            consumer.seek(partition, offset);
+            read(
+                    consumer,
+                    partition,
+                    record -> hasMore.set(true)); // the last offset may be the marker of a transaction
+            return !hasMore.get();
+        }
+    }
+
     private static void read(
             KafkaClients clients, String topic, java.util.function.Consumer<ConsumerRecord<byte[], byte[]>> handler) {
         TopicPartition partition = new TopicPartition(topic, 0);
         try (Consumer<byte[], byte[]> consumer = clients.consumer(ConsumerProfile.SCAN)) {
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(List.of(partition));
-            long end = consumer.endOffsets(List.of(partition), TIMEOUT).getOrDefault(partition, 0L);
-            long deadline = System.nanoTime() + TIMEOUT.toNanos();
-            while (consumer.position(partition, TIMEOUT) < end) {
-                if (System.nanoTime() - deadline > 0) {
-                    throw new KafkaException("topic " + topic + " cannot be read to its end");
-                }
-                for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(50))) {
-                    deadline = System.nanoTime() + TIMEOUT.toNanos();
-                    handler.accept(record);
-                }
+            read(consumer, partition, handler);
+        }
+    }
+
+    private static void read(
+            Consumer<byte[], byte[]> consumer,
+            TopicPartition partition,
+            java.util.function.Consumer<ConsumerRecord<byte[], byte[]>> handler) {
+        long end = consumer.endOffsets(List.of(partition), TIMEOUT).getOrDefault(partition, 0L);
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        while (consumer.position(partition, TIMEOUT) < end) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new KafkaException("topic " + partition.topic() + " cannot be read to its end");
+            }
+            for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(50))) {
+                deadline = System.nanoTime() + TIMEOUT.toNanos();
+                handler.accept(record);
             }
         }
     }

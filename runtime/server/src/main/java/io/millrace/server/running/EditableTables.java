@@ -19,6 +19,7 @@ import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.server.catalog.DefinedFile;
 import io.millrace.server.change.TableCopy;
+import io.millrace.server.editable.CheckedTables;
 import io.millrace.server.editable.DefinitionCheck;
 import io.millrace.server.editable.EditLog;
 import io.millrace.server.editable.EditableRenames;
@@ -46,10 +47,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Keeps a writer for each editable table of the project's newest catalog. Thread-safe. */
 public final class EditableTables implements AutoCloseable {
 
+    private static final Logger LOG = LoggerFactory.getLogger(EditableTables.class);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final ProjectPipelineFactory factory;
@@ -57,6 +61,7 @@ public final class EditableTables implements AutoCloseable {
     private final Notices notices;
     private final EditLog log;
     private final EditableRenames renames;
+    private final CheckedTables checked;
     private final StoredSequences sequences;
     /** By table, what its present rules were made from. */
     private final Map<String, Set<String>> fingerprints = new HashMap<>();
@@ -82,6 +87,8 @@ public final class EditableTables implements AutoCloseable {
         this.notices = notices;
         this.sequences = new StoredSequences(factory.project().bootstrapServers());
         this.renames = new EditableRenames(factory.project());
+        this.checked = new CheckedTables(
+                factory.project().states().root(), factory.project().bootstrapServers());
         this.log = new EditLog(factory.graph(), factory.project().bootstrapServers());
     }
 
@@ -124,6 +131,9 @@ public final class EditableTables implements AutoCloseable {
             }
         }
         removeOthers(newest);
+        if (isNew) {
+            checked.save();
+        }
         if (isNew && problems.isEmpty() && newest.files().stream().allMatch(file -> file.error() == null)) {
             sequences.define(Objects.requireNonNull(schema), false);
         }
@@ -158,6 +168,7 @@ public final class EditableTables implements AutoCloseable {
         if (writer != null) {
             served.showAgain(name);
             log.remove(writer);
+            checked.forget(writer);
             factory.release(TableOwners.EDITS_PREFIX + name);
         }
     }
@@ -230,19 +241,23 @@ public final class EditableTables implements AutoCloseable {
             return;
         }
         TableRules rules = TableCompiler.rules(project, definition.create(), Serving.descriptor(table));
+        String digest = CheckedTables.digest(rules.descriptor(), fingerprint);
+        checked.forget(writer);
         log.open(
                 writer,
                 table,
                 rules,
-                () -> prepareRows(definition, writer, rules, project),
+                () -> prepareRows(definition, writer, rules, project, digest),
                 () -> factory.showEditable(owner, TableWriter.written(table)));
         served.showAgain(name);
         fingerprints.put(name, fingerprint);
+        checked.opened(writer, digest);
         renames.accepted(rules.descriptor());
     }
 
     /** Fails if the stored rows do not fit a definition. */
-    private void prepareRows(Definition definition, TableWriter writer, TableRules rules, ProjectSchema project) {
+    private void prepareRows(
+            Definition definition, TableWriter writer, TableRules rules, ProjectSchema project, String digest) {
         TableDescriptor table = rules.descriptor();
         KafkaClients clients = KafkaClients.of(factory.project().bootstrapServers(), "millrace-edits");
         boolean isPrepared = prepared.remove(table.name());
@@ -256,15 +271,18 @@ public final class EditableTables implements AutoCloseable {
                 throw e;
             }
         }
-        if (isPrepared) {
+        Map<String, String> owned = project.sequencesOwnedBy(table.name());
+        if (isPrepared
+                || (checked.fits(table.topic(), digest)
+                        && owned.values().stream().allMatch(name -> sequences.position(name) != null))) {
             return;
         } else if (isDefinedByClient(project.catalog(), definition)) {
             renames.accepted(table); // a crash may have come between the step and this
         }
+        LOG.info("The stored rows of table {} are compared with its definition.", table.name());
         DefinitionCheck check = new DefinitionCheck(clients, renames, project, definition, rules);
         writer.rewrite(check.conversion(stored -> {
-            project.sequencesOwnedBy(table.name())
-                    .forEach((column, sequence) -> sequences.startAfter(sequence, stored.range(column)));
+            owned.forEach((column, sequence) -> sequences.startAfter(sequence, stored.range(column)));
             return sequences::next;
         }));
         check.requireFit(true);
@@ -395,6 +413,7 @@ public final class EditableTables implements AutoCloseable {
         isActive = false;
         writers.values().forEach(TableWriter::close);
         log.close();
+        checked.save();
         sequences.close();
     }
 }
