@@ -66,6 +66,9 @@ class ErrorsInRowsTest {
             awaitCounts(up, all);
             // Its exit code changes once the reader of a failing view has waited for ten seconds.
             assertThat(CommandRun.of("status", "--folder=" + folder).out()).contains("by zero");
+            RunningFolder.until(
+                    "its reader says why it waits",
+                    () -> up.text("/api/pipelines/highest").contains("pipeline prices, in which rows fail"));
             try (PortScript mirrored = up.port()) {
                 assertThat(mirrored.run("TABLE highest")).contains("2 rows fail in prices");
             }

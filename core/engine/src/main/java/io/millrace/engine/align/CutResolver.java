@@ -93,7 +93,11 @@ final class CutResolver {
             Long taken = cut.frontier.get(Point.keyOf(pipeline));
             Point point = taken == null ? history.at(tick) : history.withId(taken);
             if (point == null || !member.mayTake(pipeline, point)) {
-                return blocked(taken == null ? "pipeline " + pipeline + " to run" : disagreement());
+                return blocked(
+                        taken == null
+                                ? "pipeline " + pipeline
+                                        + (history.failure() == null ? " to run" : ", in which rows fail")
+                                : disagreement());
             }
             if (!Point.merge(point.frontier(), cut.frontier)) {
                 return blocked(disagreement());
