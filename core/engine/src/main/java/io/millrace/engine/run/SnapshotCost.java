@@ -11,7 +11,7 @@ final class SnapshotCost {
     private static final long NANOS_PER_BYTE = 10;
 
     /** Any snapshot writes and syncs some files, and becomes a restore point. That takes about a twentieth of this. */
-    private static final long MIN_REPLAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long MIN_REPLAY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** How long a trickle of events puts a snapshot off. */
     private static final long MAX_TRICKLE_MILLIS = TimeUnit.MINUTES.toMillis(1);

@@ -47,6 +47,11 @@ final class Checkpointer implements AutoCloseable {
 
     private static final long CLOSE_MILLIS = 2_000;
 
+    /** Reading fewer changes from the topic costs a start less than a checkpoint would, so that waits for some intervals. */
+    private static final long FEW_CHANGES = 10_000;
+
+    private static final int MAX_SKIPPED_INTERVALS = 9;
+
     /** Null if files are temporary. */
     private final Liveness.Watch liveness = new Liveness.Watch("maintains the files of served tables");
 
@@ -92,6 +97,7 @@ final class Checkpointer implements AutoCloseable {
         @Nullable
         Checkpoint saved;
 
+        int skippedIntervals;
         boolean isSaveDue;
         boolean isFailing;
         long retryNanos = System.nanoTime();
@@ -178,6 +184,13 @@ final class Checkpointer implements AutoCloseable {
     }
 
     private static void beginCheckpoint(Kept kept) {
+        Checkpoint saved = kept.saved;
+        if (saved != null
+                && Math.abs(kept.source.table().sequence() - saved.sequence()) < FEW_CHANGES
+                && kept.skippedIntervals++ < MAX_SKIPPED_INTERVALS) {
+            return;
+        }
+        kept.skippedIntervals = 0;
         long now = System.currentTimeMillis();
         kept.catchingUp = kept.source.catchUp().thenAccept(ends -> kept.current = new Current(now, ends));
         kept.isSaveDue = true;
