@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * The rows of a keyed table as of each recent offset of its log, for any number of {@link TableCursor}s. It is a cache of that log. One thread, the writer, appends events, and in between builds indexes and compacts the table in small steps.
  */
 public final class SharedTable implements AutoCloseable {
-    /** Of the bytes that {@link #write} gives. Those of another version are not read. */
-    public static final int VERSION = 1;
+    /** Of the bytes that {@link #write} gives, and of the file around them. Those of another version are not read. */
+    public static final int VERSION = 2;
 
     /** The versions that a cursor has needed stay for so many events after it has closed, since its pipeline usually comes back. */
     static final long LINGERING_EVENTS = 1_000_000;

@@ -272,7 +272,7 @@ class SharedTableTest {
                 while (table.maintain()) {}
             }
             assertThat(SharedTable.VERSION + " " + UUID.nameUUIDFromBytes(bytesOf(table)))
-                    .isEqualTo("1 4cff1213-b79d-3131-9df7-3d82b8015de2");
+                    .isEqualTo("2 4cff1213-b79d-3131-9df7-3d82b8015de2");
         }
     }
 

@@ -48,9 +48,8 @@ public final class SavedTables {
      *
      * @param ends by split
      * @param lastEvents of the splits that have any
-     * @param millis when the file was written
      */
-    record Position(Map<String, Long> ends, Map<String, LastEvent> lastEvents, long millis) {}
+    record Position(Map<String, Long> ends, Map<String, LastEvent> lastEvents) {}
 
     /**
      * Saves the tables that a project's pipelines read, as they are once those have ended.
@@ -108,7 +107,7 @@ public final class SavedTables {
                     LZ4FrameOutputStream.FLG.Bits.BLOCK_INDEPENDENCE,
                     LZ4FrameOutputStream.FLG.Bits.BLOCK_CHECKSUM))) {
                 out.writeLong(pageBytes);
-                out.writeLong(System.currentTimeMillis());
+
                 for (Map.Entry<String, SharedTable> table : tables.entrySet()) {
                     out.writeLong(table.getValue().end());
                     writeLastEvent(lastEvents.get(table.getKey()), out);
@@ -148,7 +147,7 @@ public final class SavedTables {
             if (!hasRoom(file, in.readLong())) {
                 return null; // a follower waits for room, and leaves the disk's reserve alone
             }
-            Position position = new Position(new HashMap<>(), new HashMap<>(), in.readLong());
+            Position position = new Position(new HashMap<>(), new HashMap<>());
             for (Map.Entry<String, SharedTable> table : tables.entrySet()) {
                 position.ends.put(table.getKey(), in.readLong());
                 if (in.readBoolean()) {

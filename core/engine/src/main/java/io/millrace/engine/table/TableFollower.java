@@ -237,7 +237,7 @@ final class TableFollower implements PolledReader.Output {
 
     private void saveIfDue() {
         if (isSaveDue && !saved.isDone()) {
-            if (hasCaughtUp) { // before that, restored rows may lack deletions, and the time of the file would hide it
+            if (reader != null) { // before that, restored rows are not known to be the log's
                 SavedTables.write(file, tables(), lastEvents);
             }
             saved.complete(null);
@@ -250,9 +250,6 @@ final class TableFollower implements PolledReader.Output {
             lacksRoom = DiskSpace.of(directory).isCritical();
         }
         checkedBytes = diskBytes;
-        if (lacksRoom) {
-            return Scheduler.afterMillis(ROOM_LOOK_MILLIS);
-        }
         hasGrown = false;
         long millis = reader().poll(this);
         if (millis == PolledReader.ENDED) {
@@ -262,6 +259,9 @@ final class TableFollower implements PolledReader.Output {
         hasCaughtUp = hasCaughtUp || catchesUp;
         if (catchesUp || hasGrown) {
             listeners.forEach(Runnable::run);
+        }
+        if (lacksRoom) {
+            return Scheduler.afterMillis(ROOM_LOOK_MILLIS);
         }
         boolean isMaintaining = true;
         for (int step = 0; step < STEPS_PER_POLL && isMaintaining; step++) {
@@ -311,10 +311,10 @@ final class TableFollower implements PolledReader.Output {
         return position.ends();
     }
 
-    /** The source then finds out whether compaction has removed deletions that the tables lack. */
+    /** The tables of a file may have been behind for any time, so the source has to find out whether compaction has removed deletions that they lack. */
     @Override
     public long downtimeMillis() {
-        return restored == null ? 0 : Math.max(1, System.currentTimeMillis() - restored.millis());
+        return restored == null ? 0 : System.currentTimeMillis();
     }
 
     private ChangedInputException replaced() {
@@ -370,7 +370,7 @@ final class TableFollower implements PolledReader.Output {
 
     @Override
     public boolean hasRoom() {
-        return true;
+        return !lacksRoom;
     }
 
     @Override
