@@ -52,6 +52,7 @@ public final class Dataflow implements AutoCloseable {
     private final LeftOutCounts leftOutCounts = new LeftOutCounts();
     private final MemoryShare memory;
     private final StateMemory stateMemory;
+    private final KeptRows keptRows;
     private final EpochWatch watch;
     private final WatermarkRounds rounds;
 
@@ -168,6 +169,7 @@ public final class Dataflow implements AutoCloseable {
         this.mayWithhold = placement.equals(Placement.WHOLE) && graph.revisesResults();
         this.memory = new MemoryShare(name);
         this.stateMemory = new StateMemory(name);
+        this.keptRows = new KeptRows(stateMemory::newLastingStore);
         this.graph = graph;
         this.watch = new EpochWatch(
                 graph.nodes().stream().map(GraphNode::name).toList(),
@@ -249,6 +251,7 @@ public final class Dataflow implements AutoCloseable {
                     sink.rows(),
                     sink.sink().createWriter(),
                     () -> tablesWithKeptRows.contains(sink.table()),
+                    keptRows,
                     () -> netChanges.get(sink.index()),
                     stateMemory.batches(),
                     mayWithhold
@@ -492,6 +495,11 @@ public final class Dataflow implements AutoCloseable {
         tablesWithKeptRows = tables;
     }
 
+    /** Returns what frees the {@link Staged#rows} of the epochs so far. */
+    Runnable takeKeptRows() {
+        return keptRows.endEpoch();
+    }
+
     /** Runs the epochs of a fork as its transition says. */
     void follow(Transition transition) {
         fill = transition.fill() == null ? null : new FillSchedule(graph, transition.forkedAt(), transition.fill());
@@ -618,7 +626,7 @@ public final class Dataflow implements AutoCloseable {
         List<Staged> staged = new ArrayList<>();
         for (GraphNode.SinkNode sink : graph.sinks()) {
             List<StagedOutput> outputs = new ArrayList<>();
-            List<Batch> rows = new ArrayList<>();
+            List<BatchStore.Held> rows = new ArrayList<>();
             for (Instance instance : instances.of(sink.index())) {
                 OperatorOfSink operator = instance.sink();
                 StagedOutput output = operator == null ? null : operator.takeStaged(rows);
@@ -627,7 +635,7 @@ public final class Dataflow implements AutoCloseable {
                 }
             }
             if (!outputs.isEmpty()) {
-                staged.add(new Staged(sink, outputs, rows));
+                staged.add(new Staged(sink, outputs, KeptRows.read(rows)));
             }
         }
         return staged;
@@ -809,6 +817,7 @@ public final class Dataflow implements AutoCloseable {
             }
         }
         tables.close();
+        keptRows.close();
         stateMemory.close();
         if (failure != null) {
             throw failure;

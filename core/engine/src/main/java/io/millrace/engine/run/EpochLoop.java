@@ -545,7 +545,9 @@ public final class EpochLoop implements AutoCloseable {
         long heldBytes = size.bytes()
                 + batches.stream().mapToLong(each -> each.batch().sizeBytes()).sum();
         undelivered.add(heldBytes);
+        Runnable freeKeptRows = dataflow.takeKeptRows();
         Runnable onArrival = () -> {
+            freeKeptRows.run();
             undelivered.add(-heldBytes);
             onDelivery.run();
             publish.run();

@@ -243,10 +243,10 @@ public final class GraphSlice implements AutoCloseable {
         List<SinkRows> written = new ArrayList<>();
         for (GraphNode.SinkNode sink : graph.sinks()) {
             for (Instance instance : instances.of(sink.index())) {
-                List<Batch> batches = new ArrayList<>();
+                List<BatchStore.Held> batches = new ArrayList<>();
                 OperatorOfSink operator = instance.sink();
                 if (operator != null && operator.takeStaged(batches) != null) {
-                    written.add(new SinkRows(sink, instance.id(), batches));
+                    written.add(new SinkRows(sink, instance.id(), KeptRows.read(batches)));
                 }
             }
         }

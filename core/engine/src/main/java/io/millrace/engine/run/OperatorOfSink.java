@@ -31,7 +31,8 @@ final class OperatorOfSink implements StatelessOperator {
     private final BatchStore store;
     private final LeftOutRows leftOut;
     private final BatchQueue unfolded;
-    private final List<Batch> kept = new ArrayList<>();
+    private final KeptRows keptReleases;
+    private final List<BatchStore.Held> kept = new ArrayList<>();
     /** Null if its rows are never withheld. */
     private final @Nullable Supplier<WithheldRows> withholding;
 
@@ -45,6 +46,7 @@ final class OperatorOfSink implements StatelessOperator {
             GraphNode.SinkRows rows,
             SinkWriter writer,
             BooleanSupplier keepsRows,
+            KeptRows keptReleases,
             Supplier<@Nullable NetChanges> netChanges,
             BatchStore store,
             @Nullable Supplier<WithheldRows> withholding,
@@ -59,6 +61,7 @@ final class OperatorOfSink implements StatelessOperator {
         this.netChanges = netChanges;
         this.writer = writer;
         this.keepsRows = keepsRows;
+        this.keptReleases = keptReleases;
     }
 
     /** Between two epochs. */
@@ -89,7 +92,7 @@ final class OperatorOfSink implements StatelessOperator {
         writer.write(batch, row -> leftOut.refuse(batch, row));
         leftOut.processed(batch);
         if (keepsRows.getAsBoolean()) {
-            kept.add(batch);
+            kept.add(withheld == null ? new BatchStore.Borrowed(batch) : keptReleases.hold(batch));
         }
     }
 
@@ -172,7 +175,7 @@ final class OperatorOfSink implements StatelessOperator {
      * @param rows receives the rows that were kept
      */
     @Nullable
-    StagedOutput takeStaged(List<Batch> rows) {
+    StagedOutput takeStaged(List<BatchStore.Held> rows) {
         if (!kept.isEmpty()) {
             rows.addAll(kept);
             kept.clear();
