@@ -4,16 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.base.FileTrees;
 import io.millrace.connect.kafka.ServedOptions;
+import io.millrace.engine.journal.RowJournal;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.testkit.Await;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -171,6 +175,54 @@ class SharedLayersTest {
                 "the skipped shop is gone",
                 Server.LIMIT,
                 () -> server.ask("SELECT k, v FROM by_town ORDER BY 1").equals(before));
+    }
+
+    @Test
+    void aViewWithoutStateKeepsNoJournalThroughRenamesEditsAndRewinds() throws Exception {
+        String query = "SELECT o.id AS k, cents + CHAR_LENGTH(town) AS v FROM shops s JOIN orders o ON o.shop = s.id";
+        server = new Server(folder, 0);
+        createTables();
+        save("listed", query);
+        save("total", "SELECT MOD(v, 2) AS k, SUM(v) AS v FROM listed GROUP BY MOD(v, 2)");
+        awaitViews();
+        awaitNoJournal();
+
+        views.remove("listed");
+        Files.delete(folder.resolve("listed.sql"));
+        save("renamed", query);
+        save("total", "SELECT MOD(v, 2) AS k, SUM(v) AS v FROM renamed GROUP BY MOD(v, 2)");
+        execute("UPDATE orders SET cents = cents + 1 WHERE id % 3 = 0");
+        awaitViews();
+        save("renamed", query + " WHERE cents > 100");
+        awaitViews();
+        server.post("/api/pipelines/renamed/rollback");
+        views.put("renamed", query);
+        awaitViews();
+        save("renamed", query);
+
+        server.post("/api/pipelines/renamed/restart");
+        String before = server.ask("SELECT count(*) FROM renamed");
+        execute("INSERT INTO shops VALUES (1, 'a mistake')");
+        awaitViews();
+        assertThat(server.tryPost("/api/pipelines/renamed/rewind?to=" + Instant.now()
+                                + "&skip=millrace.served.shops:0:8-8")
+                        .body())
+                .contains("computed again");
+        Await.until(
+                "the skipped shop is gone",
+                Server.LIMIT,
+                () -> server.ask("SELECT count(*) FROM renamed").equals(before));
+        assertThat(server.log()).doesNotContain("error:", "from scratch");
+    }
+
+    private void awaitNoJournal() throws Exception {
+        Await.until("no view has a journal", Server.LIMIT, () -> {
+            try (Stream<Path> files = Files.walk(folder.resolve(".millrace/broker/pipelines"))) {
+                return files.noneMatch(file -> file.getFileName().toString().startsWith(RowJournal.PREFIX));
+            } catch (UncheckedIOException e) {
+                return false; // a file was deleted meanwhile
+            }
+        });
     }
 
     private void createTables() throws Exception {

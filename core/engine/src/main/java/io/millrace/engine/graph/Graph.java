@@ -241,6 +241,11 @@ public final class Graph {
         return sinks.stream().anyMatch(sink -> !sink.rows().isInsertOnly());
     }
 
+    /** Whether it is a view of shared tables, which can be computed again from them at any time. */
+    public boolean sharesTables() {
+        return nodes().stream().anyMatch(node -> cursorOf(node) != null);
+    }
+
     /** The {@link #keys} of the nodes that hold its positions in shared tables. */
     public List<String> cursorKeys() {
         return nodes().stream()

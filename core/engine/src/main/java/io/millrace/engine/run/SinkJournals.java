@@ -64,9 +64,9 @@ public final class SinkJournals implements Closeable {
         temporary.forEach(this::add);
     }
 
-    /** A served table is not worth a third copy if the state can fill it again, and its records have all that is written. */
+    /** A served table is not worth a third copy if the state or shared tables can fill it again, and its records have all that is written. */
     private boolean isRestorable(String table) {
-        return ResultsInState.hold(graph, table)
+        return (graph.sharesTables() || ResultsInState.hold(graph, table))
                 && !(graph.sinksOf(table).get(0).sink() instanceof VersionedSink sink && sink.writesMetadata());
     }
 

@@ -177,7 +177,7 @@ final class StateMoves implements LocalStates {
     private SettledState openForJob(JobSpec.Pipeline pipeline, Graph inJob, Path converted) throws Exception {
         Graph here = runtime.link(pipeline.script());
         try {
-            if (here.cursorKeys().isEmpty()) {
+            if (!here.sharesTables()) {
                 return open(pipeline, path -> inJob);
             }
             SettledState state = open(pipeline, path -> TableCopies.areIn(path, here) ? inJob : here);

@@ -183,7 +183,7 @@ public final class StateTransitions {
         }
         Duration retention = Configuration.fromMap(script.configuration())
                 .getOptional(RewindOptions.RETENTION)
-                .orElse(graph.cursorKeys().isEmpty() ? RewindOptions.RETENTION.defaultValue() : SHARING_RETENTION);
+                .orElse(graph.sharesTables() ? SHARING_RETENTION : RewindOptions.RETENTION.defaultValue());
         boolean resumes = RestartPolicy.of(script, traits).resumes();
         String id = states.id(script);
         return new Outputs(

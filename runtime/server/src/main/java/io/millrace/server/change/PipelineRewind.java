@@ -5,6 +5,8 @@ import io.millrace.data.MillraceException;
 import io.millrace.engine.change.RefillPlan;
 import io.millrace.engine.change.StateMapping;
 import io.millrace.engine.delivery.Destination;
+import io.millrace.engine.graph.Graph;
+import io.millrace.engine.graph.ResultsInState;
 import io.millrace.engine.recovery.InputProgress;
 import io.millrace.engine.recovery.RestorePoints;
 import io.millrace.engine.recovery.Transition;
@@ -64,14 +66,18 @@ public final class PipelineRewind implements RefillPlan.Tables {
             throw refusal("the state of the point does not fit its present SQL", null);
         }
         this.mapping = found;
-        if (isBeforePoint() && found.to().graph().cursorKeys().isEmpty()) {
+        Graph graph = found.to().graph();
+        if (isBeforePoint() && !graph.sharesTables()) {
             throw tooEarly();
         }
         InputProgress progress = context.transitions().progress(pipeline, point.folder());
-        if (isBeforePoint()) {
+        boolean isRecomputed = isBeforePoint()
+                || (graph.sharesTables()
+                        && !graph.sinks().stream().allMatch(sink -> ResultsInState.hold(graph, sink.table())));
+        if (isRecomputed) {
             notes.add("It is computed again from the tables that it reads.");
         }
-        this.refill = recomputesTables() || isBeforePoint() ? null : refill(progress);
+        this.refill = recomputesTables() || isRecomputed ? null : refill(progress);
         collectSkips(progress);
         List<String> logs = destinations.stream()
                 .filter(each -> each.kind() == Destination.Kind.LOG && !maintained.contains(each.table()))
