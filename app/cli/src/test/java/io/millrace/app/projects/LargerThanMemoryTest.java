@@ -14,13 +14,9 @@ import java.sql.ResultSet;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.LongStream;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -135,35 +131,6 @@ class LargerThanMemoryTest {
         Await.until("the new version is shown", LIMIT, () -> {
             assertThat(server.log()).doesNotContain("error:");
             return query("SELECT n, total FROM results").equals(expected);
-        });
-    }
-
-    /** The rows are withheld until the end of the load, and then go to the sink and to its journal in one epoch. */
-    @Test
-    void aFirstLoadBeyondTheHeapReachesAKeyedSink() throws Exception {
-        long keys = 5 * HEAP_BYTES / 4 / TEXT_BYTES;
-        server = new Server(folder, 0, JVM_OPTIONS);
-        server.admin()
-                .createTopics(List.of(new NewTopic("ids", 1, (short) 1), new NewTopic("copies", 1, (short) 1)))
-                .all()
-                .get();
-        send("ids", LongStream.range(0, keys));
-
-        Files.writeString(folder.resolve("large.sql"), source("ids") + """
-                CREATE TABLE copies (id BIGINT, payload STRING, PRIMARY KEY (id) NOT ENFORCED) WITH ('connector' = 'upsert-kafka',
-                  'topic' = 'copies', 'key.format' = 'json', 'value.format' = 'json', 'properties.bootstrap.servers' = '${BROKER}');
-                INSERT INTO copies SELECT id, %s FROM ids GROUP BY id;
-                """.formatted(TEXT.formatted("id * COUNT(*)")));
-
-        TopicPartition copies = new TopicPartition("copies", 0);
-        Await.until("the sink has all rows", LIMIT, () -> {
-            assertThat(server.log()).doesNotContain("error:", "OutOfMemoryError");
-            return server.admin()
-                            .listOffsets(Map.of(copies, OffsetSpec.latest()))
-                            .partitionResult(copies)
-                            .get()
-                            .offset()
-                    >= keys;
         });
     }
 

@@ -1,7 +1,9 @@
 package io.millrace.engine.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 
+import io.millrace.data.Batch;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.engine.epoch.EpochRecord;
 import io.millrace.engine.epoch.EpochRecord.Output;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.apache.flink.table.types.logical.RowType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +58,32 @@ class WithheldRowsTest {
             assertThat(run(changes, seed, new MemoryBudget(1 << 16)))
                     .as("a replay of seed %d with other memory", seed)
                     .isEqualTo(inMemory);
+        }
+    }
+
+    @Test
+    void theJournalsCopyOfALargeReleaseIsOnDiskUntilItIsFreed() throws Exception {
+        try (Dataflow dataflow = dataflow(Changes.UPSERTS, new MemorySink(ROWS))) {
+            dataflow.useBudget(new MemoryBudget(1 << 16));
+            dataflow.keepRowsOf(Set.of("copy"));
+            dataflow.openSplit(0, "a");
+            List<TestRow> rows = LongStream.range(0, 1_000)
+                    .mapToObj(id -> TestRow.insert(id, "text " + id))
+                    .toList();
+            SourceBatch batch = SourceBatch.of("a", 0, 0, TestRows.batch(ROWS, rows));
+            dataflow.runEpoch(
+                    1, 0, dataflow.prepare(record(1, Output.WITHHELD), List.of(new SourceFeeds.TakenBatch(0, batch))));
+
+            List<Batch> kept = dataflow.runEpoch(2, 0, dataflow.prepare(record(2, Output.COMPLETE), List.of()))
+                    .get(0)
+                    .rows();
+            Runnable free = dataflow.takeKeptRows();
+            dataflow.runEpoch(3, 0, dataflow.prepare(record(3, Output.COMPLETE), List.of()));
+
+            assertThat(kept.stream().mapToInt(Batch::size).sum()).isEqualTo(rows.size());
+            assertThat(kept.get(0)).as("it is read anew").isNotSameAs(kept.get(0));
+            free.run();
+            assertThatException().isThrownBy(() -> kept.get(0));
         }
     }
 
