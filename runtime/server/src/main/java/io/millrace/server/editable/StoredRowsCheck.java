@@ -127,12 +127,10 @@ public final class StoredRowsCheck {
             if (end != offset + 1) {
                 return end == offset;
             }
+            // The last offset may be the marker of a transaction.
             consumer.assign(List.of(partition));
             consumer.seek(partition, offset);
-            read(
-                    consumer,
-                    partition,
-                    record -> hasMore.set(true)); // the last offset may be the marker of a transaction
+            read(consumer, partition, record -> hasMore.set(true));
             return !hasMore.get();
         }
     }
